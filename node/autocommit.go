@@ -141,15 +141,21 @@ func (r *autoResult) Columns() []string { return r.cursor.Columns() }
 // Fetch streams rows; the transaction ends with the last one.
 func (r *autoResult) Fetch(_ context.Context, limit int64, emit func([]graph.Value) error) (bool, error) {
 	more, err := r.cursor.Fetch(limit, r.t.sending(emit))
-	if err == nil && !more && r.last != nil {
+	if err != nil || !more {
+		err = r.conclude(err)
+	}
+	return more, err
+}
+
+// conclude ends the statement, which has failed with err or not, and gives its outcome.
+func (r *autoResult) conclude(err error) error {
+	if err == nil && r.last != nil {
 		err = r.last()
 		r.last = nil
 	}
-	if err != nil || !more {
-		_ = r.t.fails(err)
-		r.finish()
-	}
-	return more, err
+	_ = r.t.fails(err)
+	r.finish()
+	return err
 }
 
 func (r *autoResult) finish() {
@@ -165,8 +171,8 @@ func (r *autoResult) finish() {
 // Summary describes the statement.
 func (r *autoResult) Summary() bolt.Summary { return r.sum }
 
-// Discard ends the statement, which has only read.
-func (r *autoResult) Discard(context.Context) error { r.finish(); return nil }
+// Discard ends the statement, which has only read; the rows that were taken are confirmed as all would be.
+func (r *autoResult) Discard(context.Context) error { return r.conclude(nil) }
 
 // Close ends the statement.
 func (r *autoResult) Close(context.Context) error { r.finish(); return nil }

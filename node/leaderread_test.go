@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
+
+	"graticule/node"
 )
 
 // What a leader has shown is not confirmed once it leads no more: another one may have
@@ -50,5 +52,27 @@ func TestReadsOfALostLeaderFail(t *testing.T) {
 		if err := tx.Commit(t.Context()); codeOf(err) != "Neo.TransientError.Transaction.LeaderSwitch" {
 			t.Errorf("%s: %v", query, err)
 		}
+	}
+}
+
+// A client that takes the first rows and discards the others has read too.
+func TestADiscardedReadOfALostLeaderFails(t *testing.T) {
+	t.Parallel()
+	w := &wires{cut: map[[2]string]bool{}}
+	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.Cluster.Advertised = w.to(t, cfg.Cluster.Listen) }, "north", "south", "west")
+	d := c.driver("neo4j", c.members[0])
+	c.run(d, "UNWIND range(1, 10) AS n CREATE (:X {n: n})", nil, neo4j.ExecuteQueryWithDatabase("neo4j"))
+	for i, m := range c.members {
+		w.set(m, c.members[(i+1)%3], true)
+	}
+	s := d.NewSession(t.Context(), neo4j.SessionConfig{DatabaseName: "neo4j", FetchSize: 2})
+	defer s.Close(t.Context())
+	r, err := s.Run(t.Context(), "MATCH (x:X) RETURN x.n", nil)
+	if err == nil { // else it has given up leading already
+		r.Next(t.Context())
+		_, err = r.Consume(t.Context())
+	}
+	if err == nil {
+		t.Error("a leader that reaches nobody has confirmed a read")
 	}
 }
