@@ -16,7 +16,7 @@ const (
 	// saveDelay is how long applied entries may stand in memory alone. The log has
 	// them, so that a crash costs their replay and nothing else; what they change
 	// together is written once.
-	saveDelay = 10 * time.Millisecond
+	saveDelay = 50 * time.Millisecond
 
 	// unsavedMax is how many changed records may wait before Apply waits for the disk.
 	unsavedMax = 1 << 16
