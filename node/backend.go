@@ -234,6 +234,7 @@ func (s *session) begin(ctx context.Context, cfg bolt.TxConfig, root telemetry.S
 			return nil, status.New(status.DatabaseUnavailable, "08N09", "Database '%s' has no copy on this server. Use a neo4j:// address, so that the driver finds one.", def.Name)
 		}
 	}
+	t.use()
 	if err := t.awaitBookmarks(ctx, marks); err != nil {
 		return nil, err
 	}
@@ -251,6 +252,16 @@ func (s *session) begin(ctx context.Context, cfg bolt.TxConfig, root telemetry.S
 	t.memory = exec.Account{Pool: &s.n.memory, Limit: s.n.now().Memory.Transaction}
 	t.number = s.n.txs.add(t)
 	return t, nil
+}
+
+// use has the leaders keep fresh what a transaction reads here: the catalog and its copy.
+func (t *tx) use() {
+	if g := t.n.system.Load(); g != nil {
+		g.Use()
+	}
+	if t.copy != nil && t.copy.group != nil {
+		t.copy.group.Use()
+	}
 }
 
 // The causes of a transaction's end by its timeout: the server's, or the client's.

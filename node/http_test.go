@@ -118,6 +118,14 @@ func get(t *testing.T, m *member, path, accept string) string {
 	return string(b)
 }
 
+// metric gives the value of a series, "" when there is none.
+func metric(t *testing.T, m *member, series string) string {
+	if v := regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(series) + ` (\S+)$`).FindStringSubmatch(get(t, m, "/metrics", "text/plain")); v != nil {
+		return v[1]
+	}
+	return ""
+}
+
 func TestMetricsTellOfCommitsAndLag(t *testing.T) {
 	c := startCluster(t, "north", "north")
 	primary, secondary := c.members[0], c.members[1]
@@ -131,22 +139,16 @@ func TestMetricsTellOfCommitsAndLag(t *testing.T) {
 	for range 7 {
 		c.run(d, "CREATE ()", nil)
 	}
-	value := func(m *member, series string) string {
-		if v := regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(series) + ` (\S+)$`).FindStringSubmatch(get(t, m, "/metrics", "text/plain")); v != nil {
-			return v[1]
-		}
-		return ""
-	}
-	if n := value(primary, `graticule_commit_seconds_count{database="neo4j"}`); n != "7" {
+	if n := metric(t, primary, `graticule_commit_seconds_count{database="neo4j"}`); n != "7" {
 		t.Errorf("%q commits were measured, want 7", n)
 	}
-	if n := value(primary, `graticule_is_leader{database="neo4j"}`); n != "1" {
+	if n := metric(t, primary, `graticule_is_leader{database="neo4j"}`); n != "1" {
 		t.Errorf("the leader says %q", n)
 	}
-	applied := value(primary, `graticule_applied_index{database="neo4j"}`)
+	applied := metric(t, primary, `graticule_applied_index{database="neo4j"}`)
 	eventually(t, 10*time.Second, "the secondary has all", func() bool {
-		return value(secondary, `graticule_applied_index{database="neo4j"}`) == applied && value(secondary, `graticule_replication_lag_entries{database="neo4j"}`) == "0" &&
-			value(secondary, `graticule_replication_lag_seconds{database="neo4j"}`) == "0" && value(primary, `graticule_feed_lag_entries{database="neo4j",secondary="north-1"}`) == "0"
+		return metric(t, secondary, `graticule_applied_index{database="neo4j"}`) == applied && metric(t, secondary, `graticule_replication_lag_entries{database="neo4j"}`) == "0" &&
+			metric(t, secondary, `graticule_replication_lag_seconds{database="neo4j"}`) == "0" && metric(t, primary, `graticule_feed_lag_entries{database="neo4j",secondary="north-1"}`) == "0"
 	})
 }
 

@@ -54,7 +54,7 @@ func (g *groupLog) storeAhead(es []*raft.Log, written func()) error {
 	g.ahead.first, g.ahead.done = es[0].Index, done
 	g.ahead.mu.Unlock()
 	g.stored(es)
-	go func() {
+	g.l.writers.do(func() {
 		runtime.Gosched() // to the senders: a write keeps its processor until it is done
 		if g.write(b) != nil {
 			return // never: it is not on disk
@@ -64,8 +64,25 @@ func (g *groupLog) storeAhead(es []*raft.Log, written func()) error {
 		g.ahead.done = nil
 		g.ahead.mu.Unlock()
 		close(done)
-	}()
+	})
 	return nil
+}
+
+// writers are goroutines that stay for the next write, until the channel is closed: a new
+// one would grow its stack again in each commit. There are as many as were busy at once.
+type writers chan func()
+
+// do has write called by one that is idle, or by a new one.
+func (w writers) do(write func()) {
+	select {
+	case w <- write:
+	default:
+		go func() {
+			for ; write != nil; write = <-w {
+				write()
+			}
+		}()
+	}
 }
 
 func commands(es []*raft.Log) bool {
@@ -101,8 +118,8 @@ func (g *groupLog) onDisk(index uint64) uint64 {
 // are no further than this member's disk.
 type guardedTransport struct {
 	*elector
-	log     *groupLog
-	notices *notices
+	log       *groupLog
+	followers *followers
 }
 
 // guard changes what a message tells of commits to what it may.
@@ -124,7 +141,7 @@ func (t guardedTransport) AppendEntriesPipeline(id raft.ServerID, target raft.Se
 		return nil, err
 	}
 	p := guardedPipeline{inner.(*pipeline), t, id}
-	t.notices.opened(id, p.pipeline)
+	t.followers.opened(id, p.pipeline)
 	return p, nil
 }
 
@@ -134,14 +151,18 @@ type guardedPipeline struct {
 	to    raft.ServerID
 }
 
-// AppendEntries sends entries.
+// AppendEntries sends entries, and returns when the next ones may be sent.
 func (p guardedPipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
 	p.trans.guard(args)
-	return p.pipeline.AppendEntries(args, resp)
+	sent, err := p.pipeline.AppendEntries(args, resp)
+	if err == nil && len(args.Entries) > 0 {
+		p.rest()
+	}
+	return sent, err
 }
 
 // Close ends the pipeline and what was not answered.
 func (p guardedPipeline) Close() error {
-	p.trans.notices.closed(p.to, p.pipeline)
+	p.trans.followers.closed(p.to, p.pipeline)
 	return p.pipeline.Close()
 }

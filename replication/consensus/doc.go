@@ -17,7 +17,8 @@
 // holds everything that follows from them back until they are (ahead.go). The last
 // entries are kept at hand (recent.go), the log's file is filled with zeros before
 // it is needed (zeroed.go), and members hear of commits by the next entries or soon
-// by a notice (notice.go).
+// by a notice (notice.go). Those that neither commits nor readers wait for get their
+// entries in batches (spare.go).
 //
 // Known traps of the library and what is done about them: heartbeats are not
 // handled on the I/O goroutine (SetHeartbeatHandler is a no-op; upstream issue
@@ -27,7 +28,8 @@
 // barrier of its own term was applied.
 //
 // Goroutines: raft's own; of each Group one leader watcher, one that waits for the
-// answers to proposals while there are any, one for the write that is ahead of the
-// disk, one for each incoming connection, and one for the answers of each pipeline.
+// answers to proposals while there are any, one for each incoming connection, and one
+// for the answers of each pipeline; of a LogDB one for each write that is ahead of the
+// disk, which stays for the next.
 // It must not import graphstore, cypher or region.
 package consensus

@@ -42,10 +42,10 @@ func (g *Group) wrote(es []*raft.Log) {
 		return
 	}
 	last := replication.Position{Term: es[len(es)-1].Term, Index: es[len(es)-1].Index}
-	notice := g.fsm.notices.of(last)
-	if far := g.fsm.notices.far(g.Voters()); far != nil {
+	notice := g.followers.notice(last)
+	if far := g.followers.far(g.Voters()); far != nil {
 		g.early.add(last.Term, foretold{last.Index, time.Now().Add(reach(time.Duration(far.trip.Load())))}, g.Committed())
-		far.early.Store(&last)
+		far.mayTell(last)
 		go far.tell(notice)
 	}
 }
@@ -53,17 +53,17 @@ func (g *Group) wrote(es []*raft.Log) {
 // far gives the way to the farther of two other voters, if a message to it takes at least
 // three fifths of the way to the nearer one and back; else nil. Reads through the leader
 // wait for the rest at most, while such entries are on their way.
-func (n *notices) far(voters []string) *pipeline {
-	if len(voters) != 3 || !slices.Contains(voters, n.g.cfg.Server) {
+func (f *followers) far(voters []string) *pipeline {
+	if len(voters) != 3 || !slices.Contains(voters, f.g.cfg.Server) {
 		return nil
 	}
-	n.mu.Lock()
-	defer n.mu.Unlock()
+	f.mu.Lock()
+	defer f.mu.Unlock()
 	var near, far *pipeline
 	for _, v := range voters {
-		p := n.ways[raft.ServerID(v)]
+		p := f.ways[raft.ServerID(v)]
 		switch {
-		case v == n.g.cfg.Server:
+		case v == f.g.cfg.Server:
 		case p == nil || p.trip.Load() == 0:
 			return nil
 		case near == nil:

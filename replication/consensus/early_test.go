@@ -105,23 +105,26 @@ func TestWhoCommitsWithTheLeader(t *testing.T) {
 }
 
 // Whoever is cut off, and whoever leads: no member applies what another one does not.
-func TestEarlyCommitsAreNeverLost(t *testing.T) {
+func TestEarlyCommitsAreNeverLost(t *testing.T) { neverLost(t, 20*ms, 60*ms, 40*ms) }
+
+func neverLost(t *testing.T, oneWay ...time.Duration) {
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
 	synctest.Test(t, func(t *testing.T) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		members := []string{"a", "b", "c"}
-		w := newWorld(t, members, 20*ms, 60*ms, 40*ms)
+		w := newWorld(t, members, oneWay...)
 		defer w.end()
 		for round := range 400 {
 			for _, s := range members {
 				if g := w.up[s]; g.IsLeader() {
 					for range random.IntN(4) {
 						g.Propose([]byte(fmt.Sprint(round)))
+						time.Sleep(time.Duration(random.IntN(3)) * ms / 4)
 					}
 				}
 			}
-			time.Sleep(time.Duration(random.IntN(150)) * ms)
+			time.Sleep(time.Duration(random.IntN(2)*random.IntN(300)) * ms)
 			switch s := members[random.IntN(3)]; random.IntN(8) {
 			case 0, 1:
 				w.sever(s)

@@ -7,6 +7,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -27,9 +28,10 @@ type world struct {
 	up    map[string]*Group
 	data  map[string]*journal
 	logs  map[string]*LogDB
-	ways  sync.WaitGroup // what is carried
-	keep  uint64         // entries kept behind a snapshot; 0 means many
-	vain  int            // dials of members that are down
+	syncs map[string]*atomic.Int64 // of each log
+	ways  sync.WaitGroup           // what is carried
+	keep  uint64                   // entries kept behind a snapshot; 0 means many
+	vain  int                      // dials of members that are down
 }
 
 // newWorld founds a group of members; oneWay gives the delays from the first to
@@ -39,7 +41,7 @@ func newWorld(t *testing.T, members []string, oneWay ...time.Duration) *world {
 }
 
 func foundWorld(t *testing.T, keep uint64, members []string, oneWay ...time.Duration) *world {
-	w := &world{t: t, keep: keep, delay: map[[2]string]time.Duration{}, cut: map[string]chan struct{}{}, up: map[string]*Group{}, data: map[string]*journal{}, logs: map[string]*LogDB{}}
+	w := &world{t: t, keep: keep, delay: map[[2]string]time.Duration{}, cut: map[string]chan struct{}{}, up: map[string]*Group{}, data: map[string]*journal{}, logs: map[string]*LogDB{}, syncs: map[string]*atomic.Int64{}}
 	for i, a := range members {
 		for _, b := range members[i+1:] {
 			w.delay[[2]string{a, b}], w.delay[[2]string{b, a}] = oneWay[0], oneWay[0]
@@ -48,7 +50,9 @@ func foundWorld(t *testing.T, keep uint64, members []string, oneWay ...time.Dura
 		}
 	}
 	for _, s := range members {
-		log, err := OpenLogDB(LogConfig{Dir: s, FS: vfs.NewMem()})
+		syncs := new(atomic.Int64)
+		w.syncs[s] = syncs
+		log, err := OpenLogDB(LogConfig{Dir: s, FS: vfs.NewMem(), Wrote: func(time.Duration) { syncs.Add(1) }})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -27,7 +27,7 @@ type fsm struct {
 	applied waiter.Waiter
 	resumed resumption
 	seen    observed
-	notices notices
+	g       *Group
 }
 
 // Apply applies one entry.
@@ -48,25 +48,24 @@ func (f *fsm) ApplyBatch(ls []*raft.Log) []any {
 	if f.stuck != nil {
 		return f.unapplied(out)
 	}
-	f.notices.g.log.awaitDisk(ls[len(ls)-1].Index)
+	f.log.awaitDisk(ls[len(ls)-1].Index)
 	began := time.Now()
 	var results []replication.Result
-	group := f.notices.g
-	err := group.cfg.Log.cfg.Room.Retry(f.ctx, func() (err error) { results, err = f.machine.Apply(entries); return err })
+	err := f.g.cfg.Log.cfg.Room.Retry(f.ctx, func() (err error) { results, err = f.machine.Apply(entries); return err })
 	if err != nil && f.ctx.Err() != nil {
 		f.stuck = err
 		return f.unapplied(out)
 	}
 	if err != nil {
-		err = fmt.Errorf("apply log entries of group %s: %w", group.cfg.Group, err)
-		group.cfg.Log.cfg.OnFatal(err) // the copy is damaged: stop rather than go on
+		err = fmt.Errorf("apply log entries of group %s: %w", f.g.cfg.Group, err)
+		f.g.cfg.Log.cfg.OnFatal(err) // the copy is damaged: stop rather than go on
 		panic(err)
 	}
 	f.seen.sawApply(entries, began)
 	last := ls[len(ls)-1]
 	f.applied.Advance(last.Index)
 	f.resumed.saw(last.Term, last.Index)
-	f.notices.send(replication.Position{Term: last.Term, Index: last.Index})
+	f.g.followers.committed(last)
 	for i := range out {
 		out[i] = results[i]
 	}

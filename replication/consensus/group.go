@@ -84,7 +84,9 @@ type Group struct {
 	elector   *elector
 	handing   handing
 	fsm       *fsm
+	followers followers
 	early     early
+	use       use
 	ready     atomic.Uint64 // the term in which this leader's barrier was applied
 	floor     atomic.Uint64 // the index applied then
 	stop      chan struct{}
@@ -119,7 +121,8 @@ func Open(cfg Config) (*Group, error) {
 	g := &Group{cfg: cfg, log: log, stop: make(chan struct{})}
 	ctx, cancel := context.WithCancel(context.Background())
 	g.closing = cancel
-	g.fsm = &fsm{ctx: ctx, machine: cfg.Machine, log: log, dir: cfg.Dir, seen: observed{report: cfg.Observe}, notices: notices{g: g}}
+	g.fsm = &fsm{ctx: ctx, machine: cfg.Machine, log: log, dir: cfg.Dir, seen: observed{report: cfg.Observe}, g: g}
+	g.followers.g = g
 	known, err := resume(g.fsm, log, snaps)
 	if err != nil {
 		return nil, fmt.Errorf("resume raft group %s: %w", cfg.Group, err)
@@ -140,8 +143,12 @@ func Open(cfg Config) (*Group, error) {
 	rc.SnapshotThreshold, rc.TrailingLogs = snapshotThreshold, cfg.trailing
 	rc.NoSnapshotRestoreOnStart = true
 	g.elector = newElector(g.wire, cfg)
-	g.wire.admit, g.wire.amend = g.elector.admit, g.goBack
-	member, err := raft.NewRaft(rc, g.fsm, observedLog{log, g}, log, known, guardedTransport{g.elector, log, &g.fsm.notices})
+	g.wire.admit = g.elector.admit
+	g.wire.amend = func(m raft.RPC, answer raft.RPCResponse) {
+		g.goBack(m, answer)
+		g.use.report(answer)
+	}
+	member, err := raft.NewRaft(rc, g.fsm, observedLog{log, g}, log, known, guardedTransport{g.elector, log, &g.followers})
 	if err != nil {
 		g.elector.stop()
 		g.wire.Close()
@@ -305,8 +312,9 @@ func (g *Group) StepDownTo(server string) error {
 // Committed gives the last index applied here, which is committed.
 func (g *Group) Committed() uint64 { return g.fsm.applied.Index() }
 
-// WaitCommitted blocks until an index is committed and applied here.
+// WaitCommitted blocks until an index is committed and applied here; it is a Use.
 func (g *Group) WaitCommitted(ctx context.Context, index uint64) error {
+	g.Use()
 	return g.fsm.applied.Wait(ctx, index)
 }
 

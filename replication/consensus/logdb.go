@@ -35,9 +35,10 @@ type LogConfig struct {
 
 // LogDB holds the raft logs and votes of all groups of a server.
 type LogDB struct {
-	db   *pebble.DB
-	cfg  LogConfig
-	pace pace
+	db      *pebble.DB
+	cfg     LogConfig
+	pace    pace
+	writers writers // of what is sent ahead of the disk
 }
 
 // OpenLogDB opens or makes the log database.
@@ -70,7 +71,7 @@ func OpenLogDB(cfg LogConfig) (*LogDB, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open log store: %w", err)
 	}
-	l := &LogDB{db: db, cfg: cfg}
+	l := &LogDB{db: db, cfg: cfg, writers: make(writers)}
 	if err := l.checkFormat(); err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
@@ -106,7 +107,10 @@ func (l logLogger) Errorf(format string, args ...any) {
 func (l logLogger) Fatalf(format string, args ...any) { l.cfg.OnFatal(fmt.Errorf(format, args...)) }
 
 // Close closes the log database; its groups must be closed before.
-func (l *LogDB) Close() error { return l.db.Close() }
+func (l *LogDB) Close() error {
+	close(l.writers)
+	return l.db.Close()
+}
 
 // Drop removes everything of a group.
 func (l *LogDB) Drop(group string) error {

@@ -1,7 +1,6 @@
 package consensus
 
 import (
-	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -9,11 +8,11 @@ import (
 	"graticule/replication"
 )
 
-// noticeDelay is how long a notice waits for entries that may tell the same: under
-// load there are some, and each notice is a message and an answer.
+// noticeDelay is how long a notice waits for entries that may tell the same, where
+// they follow commits more closely than that: each notice is a message and an answer.
 const noticeDelay = 500 * time.Microsecond
 
-// notices tell the other members soon what is committed. Raft itself says
+// committed tells the other members soon of a committed entry. Raft itself says
 // so only with the next entries or after its commit timeout, which adds that
 // much to each commit that entered at another member and is awaited there.
 //
@@ -21,68 +20,61 @@ const noticeDelay = 500 * time.Microsecond
 // the committed one: a member whose log has that entry may commit up to it,
 // another one refuses. Its term is one that this member has led in and in which
 // it has seen the entry committed, so that it is true even if it arrives late.
-type notices struct {
-	g       *Group
-	mu      sync.Mutex
-	last    replication.Position // what there is to tell
-	waiting bool                 // it waits for noticeDelay
-	ways    map[raft.ServerID]*pipeline
-}
-
-// send tells all other members of a committed entry, soon.
-func (n *notices) send(last replication.Position) {
-	if n.g.ready.Load() == 0 || n.g.raft.State() != raft.Leader {
+func (f *followers) committed(e *raft.Log) {
+	if f.g.ready.Load() == 0 || f.g.raft.State() != raft.Leader {
 		return
 	}
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.last = last
-	switch {
-	case distant(n.g.cfg.RTT):
-		n.tellLocked()
-	case !n.waiting:
-		n.waiting = true
-		time.AfterFunc(noticeDelay, n.tell)
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	pause := e.AppendedAt.Sub(f.lastAt)
+	f.last, f.lastAt = replication.Position{Term: e.Term, Index: e.Index}, time.Now()
+	for _, p := range f.ways {
+		p.mayTell(f.last)
+		switch {
+		case p.distant(), pause >= noticeDelay:
+			f.tellLocked(p, e.Index)
+		case !f.waiting:
+			f.waitLocked()
+		}
 	}
 }
 
-func (n *notices) tell() {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.waiting = false
-	n.tellLocked()
+// waitLocked gives entries time to tell of the last commit, and then of those that have
+// come meanwhile; more time when all members stand by.
+func (f *followers) waitLocked() {
+	f.waiting = true
+	index, delay := f.last.Index, spareRest
+	for _, p := range f.ways {
+		if !p.standsBy.Load() {
+			delay = noticeDelay
+		}
+	}
+	time.AfterFunc(time.Until(f.lastAt.Add(delay)), func() {
+		f.mu.Lock()
+		defer f.mu.Unlock()
+		f.waiting = false
+		for _, p := range f.ways {
+			f.tellLocked(p, index)
+		}
+		if f.last.Index > index {
+			f.waitLocked()
+		}
+	})
 }
 
-// tellLocked sends a notice to each member that entries go to. Others are behind, and
-// hear of commits with what they lack.
-func (n *notices) tellLocked() {
-	for _, p := range n.ways {
-		go p.tell(n.of(n.last))
+// tellLocked sends a member the notice of the last commit, unless it was told of an index,
+// or will be by the entries that are gathered for it.
+func (f *followers) tellLocked(p *pipeline, index uint64) {
+	end, _ := f.g.log.LastIndex()
+	if gathering := p.spare.Load() && p.sent.Load() < end; !gathering && p.told.Load() < index {
+		go p.tell(f.notice(f.last))
 	}
 }
 
-// of makes a notice.
-func (n *notices) of(last replication.Position) *raft.AppendEntriesRequest {
+// notice makes the notice of an entry.
+func (f *followers) notice(last replication.Position) *raft.AppendEntriesRequest {
 	return &raft.AppendEntriesRequest{
-		RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(n.g.cfg.Server), Addr: []byte(n.g.cfg.Server)},
-		Term:      n.g.ready.Load(), PrevLogEntry: last.Index, PrevLogTerm: last.Term, LeaderCommitIndex: last.Index,
-	}
-}
-
-// opened notes the way to a member, which is open until closed.
-func (n *notices) opened(id raft.ServerID, p *pipeline) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if n.ways == nil {
-		n.ways = map[raft.ServerID]*pipeline{}
-	}
-	n.ways[id] = p
-}
-
-func (n *notices) closed(id raft.ServerID, p *pipeline) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if n.ways[id] == p {
-		delete(n.ways, id)
+		RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(f.g.cfg.Server), Addr: []byte(f.g.cfg.Server)},
+		Term:      f.g.ready.Load(), PrevLogEntry: last.Index, PrevLogTerm: last.Term, LeaderCommitIndex: last.Index,
 	}
 }

@@ -20,17 +20,21 @@ type pipeline struct {
 	due   chan *appending // what was sent and not answered, oldest first; it is full at rpcsInFlight
 	ready chan raft.AppendFuture
 	known atomic.Uint64                        // the commit index that the member surely knows of
-	early atomic.Pointer[replication.Position] // what the member may take for committed before the leader of that term does (early.go)
+	sure  atomic.Pointer[replication.Position] // what the member may take for committed, whatever raft has put into a message of that term
 	trip  atomic.Int64                         // the shortest time to an answer, as time.Duration; 0 before the first
 	done  chan struct{}
 	once  sync.Once
 
 	next    atomic.Pointer[raft.AppendEntriesRequest] // the notice that waits for sending
-	sending chan struct{}                             // holds one while somebody writes, so that messages are in the order in which they are due; it guards what follows
-	sent    uint64                                    // the index up to which entries were
-	told    uint64                                    // the last commit index that was
+	sending chan struct{}                             // holds one while somebody writes, so that messages are in the order in which they are due; only that one changes what follows
+	sent    atomic.Uint64                             // the index up to which entries were
+	told    atomic.Uint64                             // the last commit index that was
 
 	owed atomic.Pointer[raft.AppendEntriesRequest] // the last notice that found no place
+
+	standing
+	// accepted hears of each answer with success. It is set before the first message, or nil.
+	accepted func(*pipeline, *raft.AppendEntriesRequest, *raft.AppendEntriesResponse)
 }
 
 // noticesMax is how many messages may be on their way for a notice to follow them: the
@@ -63,6 +67,7 @@ func (a *appending) end(err error) { a.err = err; a.answer.Done() }
 
 func newPipeline(l *link) *pipeline {
 	p := &pipeline{link: l, due: make(chan *appending, rpcsInFlight), ready: make(chan raft.AppendFuture, rpcsInFlight), done: make(chan struct{}), sending: make(chan struct{}, 1)}
+	p.wake = make(chan struct{}, 1)
 	go p.read()
 	return p
 }
@@ -78,9 +83,8 @@ func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.App
 	}
 	p.sending <- struct{}{}
 	defer func() { <-p.sending }()
-	if early := p.early.Load(); early != nil && early.Term == args.Term {
-		args.LeaderCommitIndex = max(args.LeaderCommitIndex, min(early.Index, lastOf(args)))
-	}
+	p.sent.Store(lastOf(args)) // first: a commit that this message misses gets a notice
+	args.LeaderCommitIndex = p.commitIn(args)
 	frame, err := appendQuestion(p.link.out, messageAppend, args)
 	if err != nil {
 		return nil, err
@@ -93,8 +97,34 @@ func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.App
 	if err := p.link.write(frame); err != nil {
 		return nil, err
 	}
-	p.sent, p.told = lastOf(args), max(p.told, args.LeaderCommitIndex)
+	p.told.Store(max(p.told.Load(), args.LeaderCommitIndex))
 	return a, nil
+}
+
+// commitIn gives the commit index that a message is to tell. A member that stands by is
+// told nothing new while a commit waits for its answer: it applies many entries at the
+// next notice, and not one before each answer.
+func (p *pipeline) commitIn(q *raft.AppendEntriesRequest) uint64 {
+	commit := q.LeaderCommitIndex
+	if sure := p.sure.Load(); sure != nil && sure.Term == q.Term {
+		commit = max(commit, min(sure.Index, lastOf(q)))
+	}
+	if len(q.Entries) > 0 && commit < lastOf(q) && p.standsBy.Load() && !p.spare.Load() {
+		return min(commit, p.told.Load())
+	}
+	return commit
+}
+
+// distant tells whether the member is far away.
+func (p *pipeline) distant() bool { return distant(time.Duration(p.trip.Load())) }
+
+// mayTell has the next entries tell of a commit.
+func (p *pipeline) mayTell(at replication.Position) {
+	for {
+		if sure := p.sure.Load(); sure != nil && sure.Index >= at.Index || p.sure.CompareAndSwap(sure, &at) {
+			return
+		}
+	}
 }
 
 // tell sends a notice behind the entries that were sent, unless the member was told as
@@ -113,7 +143,7 @@ func (p *pipeline) tell(notice *raft.AppendEntriesRequest) {
 	p.sending <- struct{}{}
 	defer func() { <-p.sending }()
 	notice = p.next.Swap(nil)
-	if notice.LeaderCommitIndex <= p.told || p.sent != 0 && notice.LeaderCommitIndex > p.sent {
+	if sent := p.sent.Load(); notice.LeaderCommitIndex <= p.told.Load() || sent != 0 && notice.LeaderCommitIndex > sent {
 		return
 	}
 	if len(p.due) >= noticesMax {
@@ -128,7 +158,7 @@ func (p *pipeline) tell(notice *raft.AppendEntriesRequest) {
 	a.answer.Add(1)
 	p.due <- a
 	if p.link.write(frame) == nil {
-		p.told = notice.LeaderCommitIndex
+		p.told.Store(notice.LeaderCommitIndex)
 	}
 }
 
@@ -173,11 +203,14 @@ func (p *pipeline) answers() error {
 			if err = readAnswer(b, a.resp); err != nil {
 				*a.resp = raft.AppendEntriesResponse{}
 			}
-			if a.resp.Success {
-				p.known.Store(max(p.known.Load(), a.args.LeaderCommitIndex))
-			}
 			if took, least := int64(time.Since(a.start)), p.trip.Load(); least == 0 || took < least {
 				p.trip.Store(took)
+			}
+			if a.resp.Success {
+				p.known.Store(max(p.known.Load(), a.args.LeaderCommitIndex))
+				if p.accepted != nil {
+					p.accepted(p, a.args, a.resp)
+				}
 			}
 			p.give(a, err)
 			if errors.Is(err, errBadFrame) {

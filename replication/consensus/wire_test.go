@@ -212,7 +212,7 @@ func TestNoEarlyCommitsOfAnotherTerm(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer p.Close()
-		p.(*pipeline).early.Store(&replication.Position{Term: 1, Index: 6})
+		p.(*pipeline).mayTell(replication.Position{Term: 1, Index: 6})
 		for term, want := range map[uint64]uint64{1: 6, 3: 0} {
 			q := entry(6, "")
 			q.Term, q.PrevLogEntry = term, 5
