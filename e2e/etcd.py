@@ -6,7 +6,8 @@ Starts three servers (loopback.py) and measures them in turns with etcd's member
 `graticule bench writes` through Bolt, then bench/etcd with all members in one process,
 which share memory and a scheduler, then with each in a process of its own. Prints
 commits and puts a second, medians of the rounds, and the ratio of each round as median,
-least and most. Needs Go for bench/etcd.
+least and most; for the first number of clients once more while all copies have readers.
+Needs Go for bench/etcd.
 """
 import json
 import os
@@ -34,17 +35,33 @@ def puts(clients, *more):
     return float(out.split("clients")[1].split("/s")[0])
 
 
+def read_everywhere():
+    """Puts each copy in use for a minute: none is spare then."""
+    for server in range(3):
+        subprocess.run([loopback.BINARY, "shell", "-a", f"bolt://{loopback.address(server, 0)}", "-u", "neo4j", "-p", "none", "RETURN 1"], check=True, capture_output=True)
+
+
+def compare(clients, in_use):
+    """Measures in turns and prints the outcome."""
+    rounds = []
+    for _ in range(ROUNDS):
+        if in_use:
+            read_everywhere()
+        rounds.append((commits(clients), puts(clients), puts(clients, "-processes")))
+    ours, together, apart = (statistics.median(r[i] for r in rounds) for i in range(3))
+    print(f"{clients:>4} clients: {ours:6.0f} commits a second{', each copy in use' if in_use else ''}")
+    for name, value, i in (("one process", together, 1), ("processes", apart, 2)):
+        ratios = sorted(r[0] / r[i] for r in rounds)
+        print(f"     etcd as {name:11} {value:6.0f} puts a second; ratio {statistics.median(ratios):.2f} ({ratios[0]:.2f}, {ratios[-1]:.2f})", flush=True)
+
+
 def main():
     subprocess.run(["go", "build", "-o", PUTS, "."], cwd="bench/etcd", check=True)
     with loopback.Cluster():
         commits("8")  # warms up
         for clients in CLIENTS:
-            rounds = [(commits(clients), puts(clients), puts(clients, "-processes")) for _ in range(ROUNDS)]
-            ours, together, apart = (statistics.median(r[i] for r in rounds) for i in range(3))
-            print(f"{clients:>4} clients: {ours:6.0f} commits a second")
-            for name, value, i in (("one process", together, 1), ("processes", apart, 2)):
-                ratios = sorted(r[0] / r[i] for r in rounds)
-                print(f"     etcd as {name:11} {value:6.0f} puts a second; ratio {statistics.median(ratios):.2f} ({ratios[0]:.2f}, {ratios[-1]:.2f})", flush=True)
+            compare(clients, in_use=False)
+        compare(CLIENTS[0], in_use=True)
 
 
 main()
