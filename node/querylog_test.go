@@ -66,8 +66,8 @@ func TestTheLogTellsOfWaits(t *testing.T) {
 	}
 	waits := make(chan error, 1)
 	go func() { _, err := c.in(second, "MATCH (x:X) SET x.n = 2"); waits <- err }()
-	eventually(t, 10*time.Second, "the second writer waits", func() bool {
-		return len(c.run(d, "SHOW TRANSACTIONS YIELD status WHERE status STARTS WITH 'Blocked'", nil)) == 1
+	eventually(t, 10*time.Second, "the second writer has waited long enough for the log", func() bool {
+		return len(c.run(d, "SHOW TRANSACTIONS YIELD status, waitTime WHERE status STARTS WITH 'Blocked' AND waitTime.milliseconds >= 20", nil)) == 1
 	})
 	if err := first.Commit(t.Context()); err != nil {
 		t.Fatal(err)
