@@ -13,12 +13,11 @@ import (
 // commits (notice.go, early.go), and lets those rest that no commit waits for (spare.go).
 // Others are behind or away, and raft alone deals with them.
 type followers struct {
-	g       *Group
-	mu      sync.Mutex
-	ways    map[raft.ServerID]*pipeline
-	last    replication.Position // the commit that there is to tell of
-	lastAt  time.Time            // when it was applied here
-	waiting bool                 // its notice waits
+	g      *Group
+	mu     sync.Mutex
+	ways   map[raft.ServerID]*pipeline
+	last   replication.Position // the commit that there is to tell of
+	lastAt time.Time            // when it was applied here
 }
 
 // opened notes the way to a member, which is open until closed.

@@ -27,6 +27,7 @@ type journal struct {
 	at       replication.Position
 	entries  []string
 	again    int // entries given to it that it had applied
+	batches  int // calls of Apply
 	restores int // times it was replaced by a snapshot
 	waiter.Waiter
 }
@@ -34,6 +35,7 @@ type journal struct {
 func (j *journal) Apply(es []replication.Entry) ([]replication.Result, error) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
+	j.batches++
 	out := make([]replication.Result, len(es))
 	for i, e := range es {
 		if e.Index <= j.at.Index {

@@ -33,31 +33,26 @@ func (f *followers) committed(e *raft.Log) {
 		switch {
 		case p.distant(), pause >= noticeDelay:
 			f.tellLocked(p, e.Index)
-		case !f.waiting:
-			f.waitLocked()
+		case !p.waiting:
+			f.waitLocked(p)
 		}
 	}
 }
 
-// waitLocked gives entries time to tell of the last commit, and then of those that have
-// come meanwhile; more time when all members stand by.
-func (f *followers) waitLocked() {
-	f.waiting = true
-	index, delay := f.last.Index, spareRest
-	for _, p := range f.ways {
-		if !p.standsBy.Load() {
-			delay = noticeDelay
-		}
+// waitLocked gives entries time to tell a member of the last commit, and then of those
+// that have come meanwhile.
+func (f *followers) waitLocked(p *pipeline) {
+	p.waiting = true
+	index, delay := f.last.Index, noticeDelay
+	if p.standsBy.Load() {
+		delay = spareRest
 	}
 	time.AfterFunc(time.Until(f.lastAt.Add(delay)), func() {
 		f.mu.Lock()
 		defer f.mu.Unlock()
-		f.waiting = false
-		for _, p := range f.ways {
-			f.tellLocked(p, index)
-		}
-		if f.last.Index > index {
-			f.waitLocked()
+		p.waiting = false
+		if f.tellLocked(p, index); f.last.Index > index && !p.link.closed.Load() {
+			f.waitLocked(p)
 		}
 	})
 }

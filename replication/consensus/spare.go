@@ -29,6 +29,7 @@ const (
 // standing is what a leader knows of the member at the end of a pipeline.
 type standing struct {
 	has      uint64        // the index up to which it has the log; guarded by followers.mu
+	waiting  bool          // a notice to it does; guarded by followers.mu
 	standsBy atomic.Bool   // it is near, and not in use
 	spare    atomic.Bool   // it stands by, and no commit waits for it
 	wake     chan struct{} // holds one when the rest is to end

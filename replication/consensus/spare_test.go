@@ -121,6 +121,19 @@ func TestAMemberInUseIsNotSpare(t *testing.T) {
 	})
 }
 
+func TestAMemberThatStandsByAppliesInBatches(t *testing.T) {
+	nearby(t, three, func(t *testing.T, w *world, g *Group) {
+		w.up["slow"].Use()
+		w.commits(g, 500)
+		j := w.data["quick"]
+		j.mu.Lock()
+		defer j.mu.Unlock()
+		if j.batches > 30 {
+			t.Errorf("it applied %d entries in %d batches", len(j.entries), j.batches)
+		}
+	})
+}
+
 func TestALoneCommitIsToldAtOnce(t *testing.T) {
 	nearby(t, three, func(t *testing.T, w *world, g *Group) {
 		time.Sleep(time.Second)
