@@ -108,7 +108,12 @@ func TestTracesTellOfFailures(t *testing.T) {
 // commit, as are updates that are committed together.
 func TestTracesOfContendedUpdatesAreWhole(t *testing.T) {
 	c := startCluster(t, "north", "south", "west")
-	c.run(c.driver("neo4j", c.members[0]), "CREATE (:Counter {n: 0})", nil)
+	maker := c.driver("neo4j", c.members[0])
+	c.run(maker, "CREATE (:Counter {n: 0})", nil)
+	made, err := maker.ExecuteQueryBookmarkManager().GetBookmarks(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
 	forwarded, together, next := false, false, 1
 	eventually(t, time.Minute, "updates were forwarded, and committed together", func() bool {
 		var wg sync.WaitGroup
@@ -119,7 +124,7 @@ func TestTracesOfContendedUpdatesAreWhole(t *testing.T) {
 				id := fmt.Sprintf("%032x", next)
 				next++
 				wg.Go(func() {
-					session := d.NewSession(t.Context(), neo4j.SessionConfig{})
+					session := d.NewSession(t.Context(), neo4j.SessionConfig{Bookmarks: made})
 					defer session.Close(context.Background())
 					r, err := session.Run(t.Context(), "MATCH (c:Counter) SET c.n = c.n + 1", nil, inTrace(id))
 					if err == nil {
