@@ -118,7 +118,7 @@ func neverLost(t *testing.T, oneWay ...time.Duration) {
 		for round := range 400 {
 			for _, s := range members {
 				if g := w.up[s]; g.IsLeader() {
-					for range random.IntN(4) {
+					for range random.IntN(4) + random.IntN(10)/9*2*steadyRun { // now and then enough for members to be spare
 						g.Propose([]byte(fmt.Sprint(round)))
 						time.Sleep(time.Duration(random.IntN(3)) * ms / 4)
 					}

@@ -17,6 +17,7 @@ type followers struct {
 	mu     sync.Mutex
 	ways   map[raft.ServerID]*pipeline
 	last   replication.Position // the commit that there is to tell of
+	run    int                  // commits since the last pause
 	lastAt time.Time            // when it was applied here
 }
 

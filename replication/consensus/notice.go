@@ -27,6 +27,7 @@ func (f *followers) committed(e *raft.Log) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	pause := e.AppendedAt.Sub(f.lastAt)
+	f.countLocked(pause)
 	f.last, f.lastAt = replication.Position{Term: e.Term, Index: e.Index}, time.Now()
 	for _, p := range f.ways {
 		p.mayTell(f.last)

@@ -22,6 +22,10 @@ const (
 	// spareEntries is how many entries a spare member may lack before the rest is cut
 	// short: raft sends one message after it, which has to take them all.
 	spareEntries = 64
+	// Nobody stands by before steadyRun commits have come without a pause of steadyPause:
+	// a few gain nothing by batches, and are often read right away.
+	steadyRun   = 32
+	steadyPause = 100 * time.Millisecond
 	// usedFor is how long a member counts as in use after it was.
 	usedFor = time.Minute
 )
@@ -69,7 +73,7 @@ func (f *followers) accepted(p *pipeline, q *raft.AppendEntriesRequest, a *raft.
 	defer f.mu.Unlock()
 	p.has = max(p.has, lastOf(q))
 	_, leads := f.g.LeaderReady()
-	p.standsBy.Store(leads && !*inUse(a) && !p.distant())
+	p.standsBy.Store(leads && f.run >= steadyRun && !*inUse(a) && !p.distant())
 	switch {
 	case !p.standsBy.Load():
 		p.need()
@@ -91,6 +95,18 @@ func (f *followers) outrunLocked(p *pipeline) bool {
 		return v != f.g.cfg.Server && (other == nil || other == p || other.spare.Load() || other.has < p.has)
 	})
 	return len(ahead) > all/2
+}
+
+// countLocked counts a commit that began a while after the one before.
+func (f *followers) countLocked(pause time.Duration) {
+	if f.run++; pause < steadyPause {
+		return
+	}
+	f.run = 0
+	for _, p := range f.ways {
+		p.standsBy.Store(false)
+		p.need()
+	}
 }
 
 // grown hears that the leader's log ends at an index now.

@@ -115,6 +115,7 @@ func TestAMemberInUseIsNotSpare(t *testing.T) {
 			}
 		}
 		time.Sleep(usedFor)
+		w.commits(g, 100)
 		if _, syncs := w.commits(g, 500); syncs["slow"] > 25 {
 			t.Errorf("it synced %d times for 500 commits, long after it was used", syncs["slow"])
 		}
@@ -128,7 +129,7 @@ func TestAMemberThatStandsByAppliesInBatches(t *testing.T) {
 		j := w.data["quick"]
 		j.mu.Lock()
 		defer j.mu.Unlock()
-		if j.batches > 30 {
+		if j.batches > steadyRun+30 {
 			t.Errorf("it applied %d entries in %d batches", len(j.entries), j.batches)
 		}
 	})
@@ -140,6 +141,18 @@ func TestALoneCommitIsToldAtOnce(t *testing.T) {
 		w.commits(g, 1)
 		if lag := w.lag(g, "slow"); lag != 2*hop {
 			t.Errorf("a spare member applied it after %v, want %v", lag, 2*hop)
+		}
+	})
+}
+
+func TestAFewCommitsAreNotHeldBack(t *testing.T) {
+	nearby(t, three, func(t *testing.T, w *world, g *Group) {
+		for _, s := range three[1:] {
+			time.Sleep(time.Second)
+			w.commits(g, 5)
+			if lag := w.lag(g, s); lag > noticeDelay+2*hop {
+				t.Errorf("%s applied the last one after %v", s, lag)
+			}
 		}
 	})
 }
