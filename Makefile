@@ -1,6 +1,6 @@
 .PHONY: help build run test race oracle e2e differ lint fuzz ci
 help:   ## list the targets
-	@grep -E '^[a-z0-9-]+: .*##' $(MAKEFILE_LIST) | sed 's/: *##/\t/'
+	@grep -hE '^[a-z0-9-]+: .*##' $(MAKEFILE_LIST) | sed 's/: *##/\t/'
 build:  ## one static binary at bin/graticule
 	CGO_ENABLED=0 go build -trimpath -o bin/graticule ./cmd/graticule
 run: build ## build, then run a three-region cluster on this machine
@@ -21,3 +21,6 @@ differ: ## play random statements at a real Neo4j and at the engine: ORACLE=bolt
 e2e: build ## the demo under the official drivers of four languages
 	scripts/e2e
 ci: lint test e2e ## what CI runs
+
+# Targets with tools of their own, one file per area.
+include $(wildcard make/*.mk)
