@@ -15,9 +15,9 @@ lint:   ## formatting and vet
 fuzz:   ## damaged input for parsers and decoders: MUTATIONS=1000000 STATEMENTS=10000000 FUZZTIME=10s
 	scripts/fuzz
 oracle: ## play the cases of the language at a real Neo4j: ORACLE=bolt://… ORACLE25=bolt://… [ARGS="-record -only TEXT"]
-	go run ./internal/cases/oracle $(ARGS)
+	go run ./internal/testing/cases/oracle $(ARGS)
 differ: ## play random statements at a real Neo4j and at the engine: ORACLE=bolt://… [SEED=1 STATEMENTS=2000 ARGS="-shrink 0"]
-	go run ./internal/difftest/differ -seed $(or $(SEED),1) -statements $(or $(STATEMENTS),2000) $(ARGS)
+	go run ./internal/testing/difftest/differ -seed $(or $(SEED),1) -statements $(or $(STATEMENTS),2000) $(ARGS)
 e2e: build ## the demo under the official drivers of four languages
 	scripts/e2e
 ci: lint test e2e ## what CI runs

@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"graticule/graph"
-	"graticule/internal/mutate"
 	"graticule/internal/packstream"
+	"graticule/internal/testing/mutate"
 )
 
 // TestDamagedConversations sends damaged messages after a login: the connection

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"graticule/catalog/privilege"
-	"graticule/internal/golden"
+	"graticule/internal/testing/golden"
 	"graticule/replication"
 )
 

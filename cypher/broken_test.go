@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"graticule/cypher"
-	"graticule/internal/cases"
+	"graticule/internal/testing/cases"
 	"graticule/status"
 )
 

@@ -14,7 +14,7 @@ import (
 	"graticule/cypher/cyphertest"
 	"graticule/cypher/exec"
 	"graticule/graphstore"
-	"graticule/internal/cases"
+	"graticule/internal/testing/cases"
 	"graticule/status"
 )
 

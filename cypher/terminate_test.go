@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"graticule/internal/endless"
 	"graticule/internal/spill"
+	"graticule/internal/testing/endless"
 )
 
 // terminateMax is how long a statement may go on after it was ended, on a machine

@@ -11,7 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"graticule/graph"
-	"graticule/internal/golden"
+	"graticule/internal/testing/golden"
 	"graticule/replication"
 	"graticule/status"
 )

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"graticule/graph"
-	"graticule/internal/mutate"
+	"graticule/internal/testing/mutate"
 )
 
 // TestDamagedCommits decodes damaged commits and replays what is still read.

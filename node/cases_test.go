@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"graticule/internal/cases"
-	"graticule/internal/cases/overbolt"
+	"graticule/internal/testing/cases"
+	"graticule/internal/testing/cases/overbolt"
 )
 
 // The cases of the language over Bolt: at one server, and on a cluster with

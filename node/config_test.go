@@ -9,7 +9,7 @@ import (
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 
-	"graticule/internal/freeport"
+	"graticule/internal/testing/freeport"
 	"graticule/node"
 )
 

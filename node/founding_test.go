@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"graticule/internal/freeport"
+	"graticule/internal/testing/freeport"
 	"graticule/node"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"graticule/commit"
 	"graticule/graph"
-	"graticule/internal/golden"
 	"graticule/internal/packstream"
+	"graticule/internal/testing/golden"
 	"graticule/replication"
 	"graticule/status"
 	"graticule/telemetry"

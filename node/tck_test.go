@@ -9,8 +9,8 @@ import (
 
 	"graticule/cypher/cyphertest"
 	"graticule/graph"
-	"graticule/internal/cases/overbolt"
-	"graticule/internal/tck"
+	"graticule/internal/testing/cases/overbolt"
+	"graticule/internal/testing/tck"
 )
 
 // The openCypher scenarios over Bolt: all at one server, and on a cluster with

@@ -11,7 +11,7 @@ import (
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 
 	"graticule/internal/boltclient"
-	"graticule/internal/endless"
+	"graticule/internal/testing/endless"
 )
 
 // goesOnMax is how long a statement may go on after its client, or somebody else,

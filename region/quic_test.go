@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"graticule/internal/freeport"
+	"graticule/internal/testing/freeport"
 	"graticule/transport"
 )
 

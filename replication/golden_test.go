@@ -8,7 +8,7 @@ import (
 	"reflect"
 	"testing"
 
-	"graticule/internal/golden"
+	"graticule/internal/testing/golden"
 )
 
 func TestGoldenEnvelopes(t *testing.T) {

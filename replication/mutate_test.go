@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"graticule/internal/mutate"
+	"graticule/internal/testing/mutate"
 )
 
 // TestDamagedEnvelopes decodes damaged envelopes; what is still read keeps its content when it is written again.

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"graticule/internal/freeport"
+	"graticule/internal/testing/freeport"
 )
 
 func TestEmulatedRoundTrip(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"testing"
 
-	"graticule/internal/mutate"
+	"graticule/internal/testing/mutate"
 )
 
 // TestDamagedHeads reads damaged stream heads.

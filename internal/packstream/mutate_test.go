@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"graticule/graph"
-	"graticule/internal/mutate"
+	"graticule/internal/testing/mutate"
 )
 
 // TestDamagedValues decodes damaged values and encodes what is still read.

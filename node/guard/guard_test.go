@@ -10,7 +10,7 @@ import (
 	"graticule/catalog/privilege"
 	"graticule/cypher/cyphertest"
 	"graticule/cypher/exec"
-	"graticule/internal/cases"
+	"graticule/internal/testing/cases"
 	"graticule/status"
 )
 

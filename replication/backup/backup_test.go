@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"graticule/internal/golden"
+	"graticule/internal/testing/golden"
 	"graticule/replication"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/hashicorp/raft"
 
-	"graticule/internal/golden"
+	"graticule/internal/testing/golden"
 	"graticule/replication"
 )
 

@@ -12,8 +12,8 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"graticule/internal/golden"
-	"graticule/internal/mutate"
+	"graticule/internal/testing/golden"
+	"graticule/internal/testing/mutate"
 	"graticule/replication"
 )
 

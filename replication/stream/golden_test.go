@@ -9,7 +9,7 @@ import (
 	"reflect"
 	"testing"
 
-	"graticule/internal/golden"
+	"graticule/internal/testing/golden"
 	"graticule/replication"
 )
 

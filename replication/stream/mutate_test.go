@@ -5,7 +5,7 @@ import (
 	"net"
 	"testing"
 
-	"graticule/internal/mutate"
+	"graticule/internal/testing/mutate"
 	"graticule/replication"
 )
 

@@ -17,7 +17,7 @@ var (
 // TestPage holds docs/cypher.md against the cases: each part has a file that
 // shows it, each file named is there, and each case file is named.
 func TestPage(t *testing.T) {
-	root := filepath.Join("..", "..")
+	root := filepath.Join("..", "..", "..")
 	folder := filepath.Join(root, "cypher", "testdata", "cases")
 	files, err := Find(folder)
 	if err != nil {

@@ -60,10 +60,10 @@ var places = []place{
 	{"cmd/graticule/shell", 7, 0},
 	{"cmd/graticule/server", 7, 1},
 
-	{"internal/difftest", 8, 3}, // programs that only check the others
-	{"internal/cases", 8, 0},
-	{"internal/cases/overbolt", 8, 1},
-	{"internal/cases/oracle", 8, 2},
+	{"internal/testing/difftest", 8, 3}, // programs that only check the others
+	{"internal/testing/cases", 8, 0},
+	{"internal/testing/cases/overbolt", 8, 1},
+	{"internal/testing/cases/oracle", 8, 2},
 	{"e2e", 8, 0},
 	{"bench", 8, 0},
 	{"scripts", 8, 0},
@@ -92,9 +92,9 @@ var owners = map[string][]string{
 	"github.com/coder/websocket":       {"bolt"},
 	"golang.org/x/crypto/argon2":       {"catalog"},
 	"github.com/spf13/cobra":           {"cmd"},
-	"github.com/neo4j/neo4j-go-driver": {"cmd", "e2e", "internal/difftest", "internal/cases"}, // programs that are clients
-	"github.com/dlclark/regexp2":       {"cypher/fn"},                                         // the expressions of Java
-	"github.com/cucumber":              {"internal/tck"},
+	"github.com/neo4j/neo4j-go-driver": {"cmd", "e2e", "internal/testing/difftest", "internal/testing/cases"}, // programs that are clients
+	"github.com/dlclark/regexp2":       {"cypher/fn"},                                                         // the expressions of Java
+	"github.com/cucumber":              {"internal/testing/tck"},
 }
 
 // find gives the place of a package of the module.
@@ -118,11 +118,11 @@ func top(pkg string) string {
 func allowed(from, to string) string {
 	f, ok := find(from)
 	if !ok {
-		return from + " has no place: add a line to places in internal/layering/table.go"
+		return from + " has no place: add a line to places in internal/testing/layering/table.go"
 	}
 	t, ok := find(to)
 	if !ok {
-		return to + " has no place: add a line to places in internal/layering/table.go"
+		return to + " has no place: add a line to places in internal/testing/layering/table.go"
 	}
 	switch {
 	case t.floor < f.floor, exceptions[[2]string{from, to}] != "":

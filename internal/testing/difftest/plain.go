@@ -8,7 +8,7 @@ import (
 	"graticule/cypher/cyphertest"
 	"graticule/cypher/exec"
 	"graticule/graph"
-	"graticule/internal/cases"
+	"graticule/internal/testing/cases"
 )
 
 // Plain gives the engine as an oracle for itself: each clause waits for all rows of the

@@ -44,6 +44,6 @@
 // a line end.
 //
 // Play runs a case on a Database: the engine, a server or a cluster over Bolt
-// (internal/cases/overbolt), or a real Neo4j (internal/cases/oracle). Rewrite
+// (internal/testing/cases/overbolt), or a real Neo4j (internal/testing/cases/oracle). Rewrite
 // gives the text of a file with answers replaced. The package has no goroutines.
 package cases

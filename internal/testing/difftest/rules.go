@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"graticule/graph"
-	"graticule/internal/cases"
+	"graticule/internal/testing/cases"
 	"graticule/status"
 )
 

@@ -66,7 +66,7 @@ func TestLicencesOfWhatIsLinkedIn(t *testing.T) {
 	slices.Sort(lines)
 	lines = slices.DeleteFunc(slices.Compact(lines), func(s string) bool { return strings.TrimSpace(s) == "" })
 	var page bytes.Buffer
-	page.WriteString("# Third-party modules\n\nLinked into `graticule`; their texts come with the modules. `go test ./internal/layering -run Licences -rewrite-licences` writes this page.\n\n| module | version | licence |\n|---|---|---|\n")
+	page.WriteString("# Third-party modules\n\nLinked into `graticule`; their texts come with the modules. `go test ./internal/testing/layering -run Licences -rewrite-licences` writes this page.\n\n| module | version | licence |\n|---|---|---|\n")
 	for _, l := range lines {
 		f := strings.Fields(l)
 		if len(f) != 3 {

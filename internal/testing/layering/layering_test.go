@@ -15,7 +15,7 @@ import (
 	"testing"
 )
 
-const root = "../.."
+const root = "../../.."
 
 // walk visits the files of this module: not those of build outputs, modules within or hidden folders.
 func walk(t *testing.T, visit func(name string)) {

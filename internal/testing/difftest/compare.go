@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"graticule/graph"
-	"graticule/internal/cases"
+	"graticule/internal/testing/cases"
 )
 
 // statusClass begins the class of errors of one code with another GQLSTATUS.

@@ -16,7 +16,7 @@ import (
 
 // TestEngine plays every scenario on the engine alone.
 func TestEngine(t *testing.T) {
-	scenarios, deviations, err := Find(filepath.Join("..", ".."))
+	scenarios, deviations, err := Find(filepath.Join("..", "..", ".."))
 	if err != nil {
 		t.Fatal(err)
 	}

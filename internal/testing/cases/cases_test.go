@@ -15,7 +15,7 @@ var rewrite = flag.Bool("rewrite", false, "accept what the engine answers: for c
 // TestEngine plays every case on the engine alone. CASES_ONLY narrows it to
 // those whose file and name contain a text.
 func TestEngine(t *testing.T) {
-	files, err := Find(filepath.Join("..", "..", "cypher", "testdata", "cases"))
+	files, err := Find(filepath.Join("..", "..", "..", "cypher", "testdata", "cases"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 
 	"graticule/graph"
-	"graticule/internal/cases"
+	"graticule/internal/testing/cases"
 )
 
 // read takes all of r into a.

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"graticule/graph"
-	"graticule/internal/cases"
+	"graticule/internal/testing/cases"
 )
 
 // The sizes of a round, and what a statement may take before it is left out.

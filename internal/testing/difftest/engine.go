@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"graticule/graph"
-	"graticule/internal/cases"
+	"graticule/internal/testing/cases"
 )
 
 // Literals evaluates parameters on one engine kept for that. It is not safe for

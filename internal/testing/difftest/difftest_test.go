@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"graticule/graph"
-	"graticule/internal/cases"
+	"graticule/internal/testing/cases"
 )
 
 // TestEngineStandsRandomStatements plays rounds with the engine on both sides, on one

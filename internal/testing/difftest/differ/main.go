@@ -14,9 +14,9 @@ import (
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 
-	"graticule/internal/cases"
-	"graticule/internal/cases/overbolt"
-	"graticule/internal/difftest"
+	"graticule/internal/testing/cases"
+	"graticule/internal/testing/cases/overbolt"
+	"graticule/internal/testing/difftest"
 )
 
 func main() {

@@ -11,8 +11,8 @@ import (
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 
-	"graticule/internal/cases"
-	"graticule/internal/cases/overbolt"
+	"graticule/internal/testing/cases"
+	"graticule/internal/testing/cases/overbolt"
 )
 
 // patience is how long one case may take.

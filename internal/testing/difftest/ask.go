@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"graticule/graph"
-	"graticule/internal/cases"
+	"graticule/internal/testing/cases"
 )
 
 // Ask plays statements one after another on emptied databases, and prints what
