@@ -50,6 +50,10 @@ type Command struct {
 	RenameUser      *[2]string `json:"renameUser,omitempty"`
 	All             []Command  `json:"all,omitempty"` // in this order, or none of them; without basis and token of their own
 
+	// RaiseLevel raises the cluster's format level. Every other field added after level 1, here or in a type used here,
+	// is omitted when zero and tagged with the level it needs; see State.Permits.
+	RaiseLevel replication.FormatLevel `json:"raiseLevel,omitempty"`
+
 	// --- the line ---
 
 	// Basis is the position of the state that the command was thought out on. When
@@ -191,6 +195,11 @@ func (s *State) after(c *Command, now int64, index uint64) (*State, error) {
 				return s, err
 			}
 		}
+	case c.RaiseLevel != 0:
+		if err := checkSupported(c.RaiseLevel); err != nil {
+			return s, err
+		}
+		n.FormatLevel = max(s.FormatLevel, c.RaiseLevel)
 	case c.Found != nil:
 		if s.Cluster == "" {
 			n.Cluster, n.Default = c.Found.Cluster, c.Found.Default

@@ -49,6 +49,7 @@ func goldenCommands() []Command {
 		{Allocation: &Allocation{Primaries: 3, Secondaries: 1}, Token: "t1"},
 		{AutoEnable: new(true)},
 		{All: []Command{{CreateUser: &User{Name: "b", ID: "u3"}}, {RenameUser: &[2]string{"b", "c"}}, {PutAlias: &Alias{Name: "again", Target: "neo4j"}}}, Basis: 90, Token: "t2"},
+		{RaiseLevel: replication.Level2},
 	}
 }
 

@@ -26,7 +26,7 @@ type Machine struct {
 }
 
 // fileVersion is the version of the file's format (docs/format/catalog.md).
-const fileVersion = 2
+const fileVersion = 3
 
 type versioned struct {
 	Version  int                  `json:"version"`
@@ -70,6 +70,9 @@ func (m *Machine) load() error {
 		}
 		if v.Version > fileVersion {
 			return fmt.Errorf("read catalog of version %d: %w", v.Version, replication.ErrNewer)
+		}
+		if err := checkSupported(v.State.Level()); err != nil {
+			return fmt.Errorf("read catalog: %w", err)
 		}
 	}
 	m.publish(v)
@@ -169,7 +172,7 @@ func unseal(b []byte, v *versioned) error {
 // write replaces the file in dir. The log has it all; but a server that starts
 // with an old catalog would open and remove copies by it.
 func (m *Machine) write(dir string, v *versioned) error {
-	v.Version = fileVersion
+	v.Version = fileVersionAt(v.State.Level())
 	b, err := seal(v)
 	if err != nil {
 		return fmt.Errorf("encode catalog: %w", err)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"graticule/catalog/privilege"
+	"graticule/replication"
 )
 
 // State is everything the system database knows, at one position.
@@ -24,6 +25,8 @@ type State struct {
 	AutoEnable     *bool             `json:"autoEnable,omitempty"` // whether servers that join are enabled; nil: as their configuration says
 	Changed        uint64            `json:"changed,omitempty"`    // position of the last command that had a basis
 	Recent         []string          `json:"recent,omitempty"`     // tokens of the last commands
+
+	FormatLevel replication.FormatLevel `json:"formatLevel,omitempty"` // read it through Level
 }
 
 // recentMax is how many commands are known again when they come twice.

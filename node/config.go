@@ -55,6 +55,10 @@ type Config struct {
 	DefaultDatabase                      string // default "neo4j"
 	AutoEnable                           bool   // enable servers that join after founding
 
+	// MaxFormatLevel keeps the cluster from rising above a format level, so that an upgrade can still be rolled back;
+	// 0 means no limit.
+	MaxFormatLevel int
+
 	// User and Password are those of the first user, set only while the system
 	// database has no user; default neo4j/neo4j, to be changed at first login.
 	User, Password string

@@ -8,6 +8,7 @@ import (
 	"graticule/commit"
 	"graticule/graphstore"
 	"graticule/internal/room"
+	"graticule/replication"
 	"graticule/replication/consensus"
 	"graticule/status"
 )
@@ -28,6 +29,8 @@ func failureOf(err error) *status.Error {
 		return status.New(status.TransactionCommitFailed, "08007", "It is not known whether the transaction was committed. Check before you run it again.")
 	case errors.Is(err, commit.ErrNotLeader), errors.Is(err, consensus.ErrNotLeader), errors.Is(err, errNoLeader), errors.Is(err, errNoAnswer):
 		return status.New(status.LeaderSwitch, "51N34", "No leader of the database can be reached now; nothing was written. Run the transaction again.")
+	case errors.Is(err, replication.ErrFormatLevel):
+		return status.New(status.UnsupportedOperation, "51N26", "%v.", err)
 	case errors.Is(err, room.ErrFull):
 		return status.New(status.TransactionLogError, "50N42", "%v. Nothing was written; reads go on, and so do writes when there is room again.", err)
 	case errors.Is(err, context.Canceled):

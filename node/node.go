@@ -326,7 +326,8 @@ func (n *Node) openGossip(group *errgroup.Group, work context.Context) (func(), 
 	state, _ := n.catalog.State()
 	n.members, err = region.New(region.Config{
 		Self: region.Member{ID: n.id, Name: n.name(), Region: n.cfg.Region, Zone: n.cfg.Zone, Cluster: n.cfg.Cluster.Advertised, Bolt: n.cfg.Bolt.Advertised,
-			HTTP: n.cfg.HTTP.Advertised, Tags: n.cfg.Tags, Version: Version, Mode: n.cfg.ModeConstraint, Formed: short(state.Cluster)},
+			HTTP: n.cfg.HTTP.Advertised, Tags: n.cfg.Tags, Version: Version, Mode: n.cfg.ModeConstraint, Formed: short(state.Cluster),
+			FormatLevel: int(offeredLevel(n.cfg.MaxFormatLevel, state))},
 		Network: n.network, Seeds: n.cfg.Seeds, Snapshot: n.path("gossip"), Logger: n.log,
 	})
 	if err != nil {

@@ -239,6 +239,9 @@ func (n *Node) announce(ctx context.Context) {
 			if self.State = "Free"; founds || n.enablesFree(s) {
 				self.State = "Enabled"
 			}
+			if level := int(offeredLevel(n.cfg.MaxFormatLevel, s)); level > n.members.Topology().Self().FormatLevel {
+				_ = n.members.Update(func(m *region.Member) { m.FormatLevel = level }) // the cluster is past the limit
+			}
 			err := n.change(ctx, catalog.Command{Register: &self})
 			if errors.Is(err, catalog.ErrServerDropped) {
 				n.log.Error("this server was dropped from the cluster; to use it again, start it with an empty data folder")
@@ -310,7 +313,11 @@ func (n *Node) lead(ctx context.Context) {
 		}
 		s, _ := n.catalog.State()
 		var err error
-		switch {
+		switch level := commonLevel(s, g.Members(), n.members.Topology().Alive()); {
+		case level > s.Level(): // first, so that a new cluster has its level before any server is ready
+			if err = n.change(ctx, catalog.Command{RaiseLevel: level}); err == nil {
+				n.log.Info("cluster format level raised", "level", level)
+			}
 		case s.Cluster == "":
 			err = n.change(ctx, catalog.Command{Found: &catalog.Found{Cluster: newUUID(), Default: n.cfg.DefaultDatabase}})
 		case s.Roles == nil:
@@ -376,6 +383,9 @@ func (n *Node) change(ctx context.Context, c catalog.Command) error {
 
 // submit proposes a catalog command at the system leader and gives its place in the log.
 func (n *Node) submit(ctx context.Context, c catalog.Command) (uint64, error) {
+	if err := n.checkLevel(ctx, c); err != nil {
+		return 0, err
+	}
 	c.Token = newUUID() // one that was applied, and whose answer was lost, may be sent again
 	var last error
 	unknown := false
@@ -414,6 +424,10 @@ func (n *Node) proposeChange(ctx context.Context, c catalog.Command) (uint64, er
 }
 
 func (n *Node) proposeHere(ctx context.Context, g *consensus.Group, payload []byte) (uint64, error) {
+	state, _ := n.catalog.State()
+	if err := checkProposal(state, g.Members(), n.members.Topology(), payload); err != nil {
+		return 0, err
+	}
 	env := replication.Envelope{Kind: replication.KindCatalog, Term: g.Term(), Time: time.Now().UnixNano(), Payload: payload}
 	r, index, err := g.Propose(env.Append(nil)).Wait(ctx)
 	if err != nil {

@@ -3,6 +3,7 @@ package region
 import (
 	"errors"
 	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/hashicorp/serf/serf"
@@ -49,6 +50,7 @@ type Member struct {
 	Formed              string   // id of the cluster it belongs to, "" before it does
 	Behind              []string // short names of databases whose copy there drivers should not read
 	State               State    // set by gossip
+	FormatLevel         int      // highest cluster format level it supports; 0 if it announces none
 }
 
 // The keys are short because all tags share maxMeta bytes.
@@ -64,16 +66,21 @@ const (
 	keyMode    = "m"
 	keyFormed  = "f"
 	keyBehind  = "l"
+	keyLevel   = "F"
 )
 
 // encode gives the tags gossip carries; empty values are left out.
 func (m Member) encode() (map[string]string, error) {
 	tags := map[string]string{}
 	size := 8
+	level := ""
+	if m.FormatLevel > 0 {
+		level = strconv.Itoa(m.FormatLevel)
+	}
 	for k, v := range map[string]string{
 		keyName: m.Name, keyRegion: m.Region, keyZone: m.Zone, keyCluster: m.Cluster, keyBolt: m.Bolt, keyHTTP: m.HTTP,
 		keyTags: strings.Join(m.Tags, ","), keyVersion: m.Version, keyMode: m.Mode, keyFormed: m.Formed,
-		keyBehind: strings.Join(m.Behind, ","),
+		keyBehind: strings.Join(m.Behind, ","), keyLevel: level,
 	} {
 		if v != "" {
 			tags[k] = v
@@ -93,6 +100,7 @@ func decode(s serf.Member) Member {
 		ID: s.Name, Name: t[keyName], Region: t[keyRegion], Zone: t[keyZone], Cluster: t[keyCluster], Bolt: t[keyBolt],
 		HTTP: t[keyHTTP], Version: t[keyVersion], Mode: t[keyMode], Formed: t[keyFormed],
 	}
+	m.FormatLevel, _ = strconv.Atoi(t[keyLevel])
 	if t[keyTags] != "" {
 		m.Tags = strings.Split(t[keyTags], ",")
 	}

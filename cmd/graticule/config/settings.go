@@ -61,6 +61,7 @@ func settings() []setting {
 		{"server.cluster.advertised_address", ":6000", "Cluster address told to other servers.", text(func(c *node.Config) *string { return &c.Cluster.Advertised })},
 		{"server.cluster.secret", "", "Shared secret of the cluster; its certificates are derived from it.", text(func(c *node.Config) *string { return &c.Secret })},
 		{"server.cluster.system_database_mode", "PRIMARY", "Accepted for compatibility; the founding servers hold the system primaries.", kind{valid: aText, read: ignore}},
+		{"server.cluster.max_format_level", "0", "Keeps the cluster at or below this format level, so that an upgrade can be rolled back; 0 means no limit.", integer(func(c *node.Config) *int { return &c.MaxFormatLevel })},
 		{"server.region", "", "Region this server stands in.", text(func(c *node.Config) *string { return &c.Region })},
 		{"server.zone", "", "Zone within the region.", text(func(c *node.Config) *string { return &c.Zone })},
 		{"initial.server.tags", "", "Comma-separated tags of this server.", list(func(c *node.Config) *[]string { return &c.Tags })},
