@@ -14,7 +14,7 @@ import (
 	"graticule/commit"
 	"graticule/graphstore"
 	"graticule/internal/room"
-	"graticule/replication"
+	"graticule/node/internal/peerauth"
 	"graticule/replication/consensus"
 	"graticule/replication/stream"
 	"graticule/transport"
@@ -39,6 +39,7 @@ type request struct {
 	Servers  []string `json:"servers,omitempty"`
 	Payload  []byte   `json:"payload,omitempty"`
 	Span     []byte   `json:"span,omitempty"` // trace id (16) and span id (8) of what asks, when it is traced
+	From     string   `json:"-"`              // the caller, as the transport authenticated it
 }
 
 type reply struct {
@@ -52,7 +53,7 @@ type reply struct {
 var wireErrors = []error{
 	commit.ErrNotLeader, commit.ErrFenced, commit.ErrOutcomeUnknown, consensus.ErrNotLeader, consensus.ErrOutcomeUnknown, graphstore.ErrConflict, graphstore.ErrBaseTooOld,
 	graphstore.ErrStaleTerm, room.ErrFull, catalog.ErrDatabaseExists, catalog.ErrDatabaseNotFound, catalog.ErrUserExists, catalog.ErrUserNotFound, catalog.ErrServerNotFound,
-	catalog.ErrServerDropped, catalog.ErrChanged,
+	catalog.ErrServerDropped, catalog.ErrChanged, peerauth.ErrNotEnabled,
 }
 
 func encodeError(err error) string {
@@ -140,7 +141,7 @@ func (n *Node) serveCall(ctx context.Context, _ []byte, c transport.Conn) {
 	if err != nil {
 		return
 	}
-	var req request
+	req := request{From: c.Peer()}
 	var r reply
 	if err := json.Unmarshal(b, &req); err != nil {
 		r.Error = "the question cannot be read"
@@ -152,109 +153,6 @@ func (n *Node) serveCall(ctx context.Context, _ []byte, c transport.Conn) {
 	if out, err := json.Marshal(r); err == nil {
 		_, _ = c.Write(out)
 	}
-}
-
-func (n *Node) answer(ctx context.Context, req request) (any, error) {
-	switch req.Op {
-	case "agree":
-		return n.agreeToFound(req.Servers), nil
-	case "release":
-		return n.releasePledge(req.Servers), nil
-	case "found":
-		return n.acceptFounding(req.Servers), nil
-	case "votes":
-		s, _ := n.catalog.State()
-		return n.system.Load() != nil && s.Cluster != "", nil
-	case "change":
-		g := n.system.Load()
-		if g == nil || !g.IsLeader() {
-			return nil, consensus.ErrNotLeader
-		}
-		return n.proposeHere(ctx, g, req.Payload)
-	case "status":
-		return n.localStatus(), nil
-	case "leader":
-		if req.Database == systemGroup {
-			if g := n.system.Load(); g != nil {
-				id, _ := g.Leader()
-				return id, nil
-			}
-			return "", nil
-		}
-		if d := n.open(req.Database); d != nil && d.group != nil {
-			id, _ := d.group.Leader()
-			return id, nil
-		}
-		return "", nil
-	case "lead": // the asker has begun to lead
-		if d := n.open(req.Database); d != nil && len(req.Servers) == 1 {
-			d.learnLeader(req.Servers[0], true)
-		}
-		return true, nil
-	case "members":
-		if g := n.system.Load(); req.Database == systemGroup && g != nil {
-			if _, ready := g.LeaderReady(); ready {
-				return g.Members(), nil
-			}
-		}
-		if d := n.open(req.Database); d != nil && d.leadsHere() {
-			return d.group.Members(), nil
-		}
-		return nil, consensus.ErrNotLeader
-	case "join-system":
-		return true, n.joinSystem()
-	case "led":
-		if d := n.open(req.Database); d != nil {
-			return n.reachedLeader(ctx, &d.def), nil
-		}
-		return "", nil
-	case "leads":
-		d := n.open(req.Database)
-		return d != nil && d.leadsHere(), nil
-	case "current":
-		if d := n.open(req.Database); d != nil {
-			return d.currentHere(ctx)
-		}
-		return nil, consensus.ErrNotLeader
-	case "lease":
-		if d := n.open(req.Database); d != nil {
-			return d.leaseHere(ctx, req.Payload)
-		}
-		return nil, consensus.ErrNotLeader
-	case "ways":
-		return n.waysHere(), nil
-	case "room":
-		return n.room.Err() == nil && !n.logs.Slow(), nil
-	case "run":
-		return n.runFor(ctx, req)
-	case "term":
-		if d := n.open(req.Database); d != nil && d.group != nil {
-			return d.group.Term(), nil
-		}
-		return nil, consensus.ErrNotLeader
-	case "overrules":
-		var at replication.Position
-		if d := n.open(req.Database); d != nil && d.group != nil && json.Unmarshal(req.Payload, &at) == nil {
-			return d.group.Overrules(at)
-		}
-		return nil, consensus.ErrNotLeader
-	case "seed":
-		return true, n.stageSeed(ctx, req.Database, req.Payload)
-	case "give-up":
-		n.givenUp.Store(req.Database, nil)
-		return true, nil
-	case "trace":
-		return n.traces.Traces().Trace(string(req.Payload)), nil
-	case "resolve":
-		return n.resolveHere(req.Database, req.Payload)
-	case "settle":
-		state, _ := n.catalog.State()
-		if def := state.ByID(req.Database); def != nil {
-			return n.resolve(ctx, def, req.Payload)
-		}
-		return nil, commit.ErrNotLeader
-	}
-	return nil, fmt.Errorf("unknown question %q", req.Op)
 }
 
 // groupNetwork dials the members of one raft group.

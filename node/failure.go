@@ -8,6 +8,7 @@ import (
 	"graticule/commit"
 	"graticule/graphstore"
 	"graticule/internal/room"
+	"graticule/node/internal/peerauth"
 	"graticule/replication"
 	"graticule/replication/consensus"
 	"graticule/status"
@@ -31,6 +32,8 @@ func failureOf(err error) *status.Error {
 		return status.New(status.LeaderSwitch, "51N34", "No leader of the database can be reached now; nothing was written. Run the transaction again.")
 	case errors.Is(err, replication.ErrFormatLevel):
 		return status.New(status.UnsupportedOperation, "51N26", "%v.", err)
+	case errors.Is(err, peerauth.ErrNotEnabled), errors.Is(err, catalog.ErrServerDropped):
+		return status.New(status.Forbidden, "42NFF", "Not allowed here: %v. Connect to an enabled server.", err)
 	case errors.Is(err, room.ErrFull):
 		return status.New(status.TransactionLogError, "50N42", "%v. Nothing was written; reads go on, and so do writes when there is room again.", err)
 	case errors.Is(err, context.Canceled):

@@ -33,7 +33,7 @@ func (n *Node) httpHandler() http.Handler {
 			http.Error(w, "not ready", http.StatusServiceUnavailable)
 			return
 		}
-		if s, _ := n.catalog.State(); slices.Contains(s.DroppedServers, n.id) {
+		if s, _ := n.catalog.State(); n.dropped.Load() || slices.Contains(s.DroppedServers, n.id) {
 			http.Error(w, "dropped from the cluster", http.StatusServiceUnavailable)
 			return
 		}

@@ -30,6 +30,7 @@ import (
 	"graticule/internal/durable"
 	"graticule/internal/room"
 	"graticule/internal/spill"
+	"graticule/node/internal/peerauth"
 	"graticule/queryapi"
 	"graticule/region"
 	"graticule/replication/consensus"
@@ -82,6 +83,9 @@ type Node struct {
 	catalog    *catalog.Machine
 	system     atomic.Pointer[consensus.Group] // nil on a secondary of the system database
 	ready      atomic.Bool
+	dropped    atomic.Bool // a peer said so: a server dropped while it was down receives no more of the catalog
+	gate       peerauth.Gate
+	ops        peerOps
 
 	query *queryapi.API
 
@@ -291,10 +295,7 @@ func (n *Node) openNetwork(group *errgroup.Group, work context.Context) (func(),
 // answerServers lets the other servers ask. Until then they are refused, and ask again.
 func (n *Node) answerServers() (func(), error) {
 	n.heartbeats = consensus.NewHeartbeats(groupNetwork{n, heartbeatsGroup}, n.id, n.member, n.log)
-	n.network.Handle(transport.Raft, n.serveRaft)
-	n.network.Handle(transport.Feed, n.serveFeed)
-	n.network.Handle(transport.Commit, n.serveCommit)
-	n.network.Handle(transport.Admin, n.serveCall)
+	n.servePeers()
 	return func() { n.heartbeats.Close() }, nil
 }
 

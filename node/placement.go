@@ -321,6 +321,9 @@ func (n *Node) tendSystem(ctx context.Context, s *catalog.State) error {
 		return nil
 	}
 	members, voters := g.Members(), g.Voters()
+	if slices.Contains(s.DroppedServers, n.id) && len(voters) > 1 {
+		return g.StepDown() // the next leader removes this server
+	}
 	for _, id := range members {
 		if id != n.id && slices.Contains(s.DroppedServers, id) {
 			return g.RemoveMember(id)

@@ -48,7 +48,7 @@ func (n *Node) liftQuarantine(ctx context.Context, server, database string, repl
 	}
 	ask := request{Op: "give-up", Database: d.ID}
 	if srv.ID == n.id {
-		_, err = n.answer(ctx, ask)
+		_, err = n.opDiscardReplica(ctx, ask)
 		return err
 	}
 	var done bool

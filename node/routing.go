@@ -7,6 +7,7 @@ import (
 
 	"graticule/bolt"
 	"graticule/catalog"
+	"graticule/node/internal/peerauth"
 	"graticule/routing"
 )
 
@@ -60,8 +61,11 @@ func (n *Node) routingTable(ctx context.Context, def *catalog.Database, context 
 	if def.ID == systemGroup {
 		if g := n.system.Load(); g != nil {
 			leader, _ = g.Leader()
-		} else {
-			leader = n.id // a secondary of the system database passes changes on
+		} else { // any enabled server passes changes on
+			servers := append([]string{n.id}, n.systemLeaders()...)
+			if i := slices.IndexFunc(servers, func(id string) bool { return peerauth.Enabled(state, id) }); i >= 0 {
+				leader = servers[i]
+			}
 		}
 	} else if leader = n.reachedLeader(ctx, def); leader == "" {
 		leader, direct = n.othersLeader(ctx, def), false
@@ -70,7 +74,7 @@ func (n *Node) routingTable(ctx context.Context, def *catalog.Database, context 
 	for _, srv := range state.Roster() {
 		m, ok := t.Member(srv.ID)
 		c := routing.Candidate{ID: srv.ID, Address: srv.Bolt, Region: srv.Region, Alive: srv.ID == n.id || srv.ID == leader || (ok && m.State == 1), Role: def.Role(srv.ID), Leader: srv.ID == leader}
-		if def.ID == systemGroup {
+		if def.ID == systemGroup && peerauth.Enabled(state, srv.ID) {
 			c.Role = "primary"
 		}
 		c.Behind = c.Role != "" && isBehind(m, def.ID)

@@ -190,7 +190,7 @@ func (n *Node) awaitCatalog(ctx context.Context) error {
 	anew := n.catalog.Applied().Index == 0 // if there is a log it passes through old states, by which no copy may be opened or removed
 	for {
 		s, changed := n.catalog.State()
-		if slices.Contains(s.DroppedServers, n.id) {
+		if slices.Contains(s.DroppedServers, n.id) || n.dropped.Load() && s.Servers[n.id] == nil {
 			return fmt.Errorf("%w: to use this server again, start it with an empty data folder", catalog.ErrServerDropped)
 		}
 		if s.Cluster != "" && s.Servers[n.id] != nil && !(anew && n.systemResumes()) {
@@ -244,6 +244,7 @@ func (n *Node) announce(ctx context.Context) {
 			}
 			err := n.change(ctx, catalog.Command{Register: &self})
 			if errors.Is(err, catalog.ErrServerDropped) {
+				n.dropped.Store(true)
 				n.log.Error("this server was dropped from the cluster; to use it again, start it with an empty data folder")
 				return
 			}
@@ -478,7 +479,10 @@ func (n *Node) systemLeaders() []string {
 func (n *Node) dialSystem(ctx context.Context) (net.Conn, error) {
 	for _, id := range n.systemLeaders() {
 		var votes bool
-		if err := n.call(ctx, id, request{Op: "votes"}, &votes); err != nil || !votes {
+		if err := n.call(ctx, id, request{Op: "votes"}, &votes); errors.Is(err, catalog.ErrServerDropped) {
+			n.dropped.Store(true)
+			return nil, err
+		} else if err != nil || !votes {
 			continue
 		}
 		m, ok := n.members.Topology().Member(id)

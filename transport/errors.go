@@ -23,6 +23,8 @@ var (
 	ErrReset = errors.New("transport: stream was reset by the peer")
 	// ErrNoHandler means that the other side does not serve this kind of stream.
 	ErrNoHandler = errors.New("transport: peer does not serve this kind of stream")
+	// ErrForbidden means that the other side does not allow this server such a stream.
+	ErrForbidden = errors.New("transport: peer does not allow this server the stream")
 	// ErrHead means that a stream's head is malformed or too long.
 	ErrHead = errors.New("transport: malformed stream head")
 	// ErrTooLarge means that a packet or header exceeds its limit.
@@ -38,6 +40,7 @@ const (
 	codeTooMany   = 4
 	codeWrong     = 5
 	codePreface   = 6
+	codeForbidden = 7
 )
 
 // named turns quic-go's errors into this package's, keeping the cause in the text.
@@ -49,6 +52,8 @@ func named(err error) error {
 		switch s.ErrorCode {
 		case codeNoHandler:
 			return ErrNoHandler
+		case codeForbidden:
+			return ErrForbidden
 		case codeHead:
 			return fmt.Errorf("%w, says the peer", ErrHead)
 		}

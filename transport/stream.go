@@ -86,6 +86,16 @@ func (s *stream) CancelRead() { s.Stream.CancelRead(codeNone) }
 // Reset implements Conn.
 func (s *stream) Reset() { s.refuse(codeAborted) }
 
+// Forbid refuses and closes an incoming stream. The peer's reads and writes fail with ErrForbidden.
+func Forbid(c Conn) {
+	if s, ok := c.(*stream); ok {
+		s.refuse(codeForbidden)
+		return
+	}
+	c.Reset()
+	_ = c.Close()
+}
+
 // refuse abandons both sides with a code that tells the peer why.
 func (s *stream) refuse(code quic.StreamErrorCode) {
 	s.Stream.CancelRead(code)

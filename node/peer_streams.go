@@ -1,0 +1,101 @@
+package node
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"graticule/node/internal/peerauth"
+	"graticule/transport"
+)
+
+// peerStream is one kind of stream between servers, with the rule that admits its callers.
+type peerStream struct {
+	admit func(ctx context.Context, server string, header []byte) error
+	serve transport.Handler
+}
+
+// peerStreams lists every kind of stream but gossip, which is open to all that the transport authenticates.
+func (n *Node) peerStreams() map[transport.Kind]peerStream {
+	return map[transport.Kind]peerStream{
+		transport.Admin:  {admitPerOperation, n.serveCall},
+		transport.Commit: {n.admitMembers, n.serveCommit},
+		transport.Feed:   {n.admitFeed, n.untilDropped(n.serveFeed)},
+		transport.Raft:   {n.admitRaft, n.serveRaft},
+	}
+}
+
+// servePeers starts to serve the streams of other servers.
+func (n *Node) servePeers() {
+	n.gate = peerauth.Gate{State: n.catalog.State, SystemMembers: n.systemMembers}
+	n.ops = n.peerOperations()
+	for kind, s := range n.peerStreams() {
+		n.network.Handle(kind, func(ctx context.Context, header []byte, c transport.Conn) {
+			if err := s.admit(ctx, c.Peer(), header); err != nil {
+				n.log.Debug("refused a stream", "kind", kind, "server", c.Peer(), "error", err)
+				transport.Forbid(c)
+				return
+			}
+			s.serve(ctx, header, c)
+		})
+	}
+}
+
+func (n *Node) systemMembers() []string {
+	if g := n.system.Load(); g != nil {
+		return g.Members()
+	}
+	return nil
+}
+
+// admitPerOperation leaves the decision to the rule of the operation that the stream carries.
+func admitPerOperation(context.Context, string, []byte) error { return nil }
+
+func (n *Node) admitMembers(ctx context.Context, server string, _ []byte) error {
+	return n.gate.Admit(ctx, server, peerauth.Members)
+}
+
+// admitFeed lets joining servers follow the catalog, which they need to register and to authenticate clients.
+func (n *Node) admitFeed(ctx context.Context, server string, group []byte) error {
+	if string(group) == systemGroup {
+		return n.gate.Admit(ctx, server, peerauth.Joiners)
+	}
+	return n.gate.Admit(ctx, server, peerauth.Members)
+}
+
+// admitRaft admits members, with two exceptions that Raft needs to make progress. A server in a group's configuration
+// takes part until it is removed, even if it was dropped. And a voter of the system database without a leader cannot
+// rely on its catalog: the leader that will update it may have been enabled while this server was down.
+func (n *Node) admitRaft(ctx context.Context, server string, header []byte) error {
+	group := string(header)
+	if group == heartbeatsGroup {
+		group = systemGroup
+	}
+	rule := peerauth.Members
+	if g := n.member(group); g != nil {
+		if slices.Contains(g.Members(), server) {
+			return nil
+		}
+		if leader, known := g.Leader(); group == systemGroup && (!known || leader == server) {
+			rule = peerauth.Joiners
+		}
+	}
+	return n.gate.Admit(ctx, server, rule)
+}
+
+// dropNotice is how long a stream outlives the drop of its server, so that the entry that drops it still arrives.
+const dropNotice = time.Second
+
+// untilDropped cancels a long-lived stream when its server is dropped.
+func (n *Node) untilDropped(serve transport.Handler) transport.Handler {
+	return func(ctx context.Context, header []byte, c transport.Conn) {
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		go func() {
+			if n.gate.AwaitDropped(ctx, c.Peer()) && sleep(ctx, dropNotice) {
+				cancel()
+			}
+		}()
+		serve(ctx, header, c)
+	}
+}
