@@ -35,21 +35,13 @@ def puts(clients, *more):
     return float(out.split("clients")[1].split("/s")[0])
 
 
-def read_everywhere():
-    """Puts each copy in use for a minute: none is spare then."""
-    for server in range(3):
-        subprocess.run([loopback.BINARY, "shell", "-a", f"bolt://{loopback.address(server, 0)}", "-u", "neo4j", "-p", "none", "RETURN 1"], check=True, capture_output=True)
-
-
-def compare(clients, in_use):
+def compare(clients):
     """Measures in turns and prints the outcome."""
     rounds = []
     for _ in range(ROUNDS):
-        if in_use:
-            read_everywhere()
         rounds.append((commits(clients), puts(clients), puts(clients, "-processes")))
     ours, together, apart = (statistics.median(r[i] for r in rounds) for i in range(3))
-    print(f"{clients:>4} clients: {ours:6.0f} commits a second{', each copy in use' if in_use else ''}")
+    print(f"{clients:>4} clients: {ours:6.0f} commits a second")
     for name, value, i in (("one process", together, 1), ("processes", apart, 2)):
         ratios = sorted(r[0] / r[i] for r in rounds)
         print(f"     etcd as {name:11} {value:6.0f} puts a second; ratio {statistics.median(ratios):.2f} ({ratios[0]:.2f}, {ratios[-1]:.2f})", flush=True)
@@ -60,8 +52,7 @@ def main():
     with loopback.Cluster():
         commits("8")  # warms up
         for clients in CLIENTS:
-            compare(clients, in_use=False)
-        compare(CLIENTS[0], in_use=True)
+            compare(clients)
 
 
 main()

@@ -199,9 +199,10 @@ type tx struct {
 	commits  atomic.Bool       // its commit is on its way
 	memory   exec.Account      // what it keeps
 	history  history           // of an explicit one
-	fresh    bool              // the snapshot had all that was committed before
-	led      bool              // this server believed to lead when the snapshot was made
-	term     uint64            // in which it did; 0 when it was not ready to
+	read     strictRead
+	fresh    bool   // the snapshot had all that was committed before
+	led      bool   // this server believed to lead when the snapshot was made
+	term     uint64 // in which it did; 0 when it was not ready to
 }
 
 // begin starts a transaction: bookmarks first, then the snapshot. It ends with ctx.
@@ -234,7 +235,6 @@ func (s *session) begin(ctx context.Context, cfg bolt.TxConfig, root telemetry.S
 			return nil, status.New(status.DatabaseUnavailable, "08N09", "Database '%s' has no copy on this server. Use a neo4j:// address, so that the driver finds one.", def.Name)
 		}
 	}
-	t.use()
 	if err := t.awaitBookmarks(ctx, marks); err != nil {
 		return nil, err
 	}
@@ -252,16 +252,6 @@ func (s *session) begin(ctx context.Context, cfg bolt.TxConfig, root telemetry.S
 	t.memory = exec.Account{Pool: &s.n.memory, Limit: s.n.now().Memory.Transaction}
 	t.number = s.n.txs.add(t)
 	return t, nil
-}
-
-// use has the leaders keep fresh what a transaction reads here: the catalog and its copy.
-func (t *tx) use() {
-	if g := t.n.system.Load(); g != nil {
-		g.Use()
-	}
-	if t.copy != nil && t.copy.group != nil {
-		t.copy.group.Use()
-	}
 }
 
 // The causes of a transaction's end by its timeout: the server's, or the client's.
@@ -362,22 +352,8 @@ func (t *tx) snapshotIn(ctx context.Context, noWait bool) error {
 	if t.copy == nil || t.store != nil {
 		return nil
 	}
-	if !noWait && t.takenForLeader() {
-		if err := t.copy.current(ctx); err != nil {
-			return err
-		}
-		t.fresh = true
-	}
-	if g := t.copy.group; g != nil {
-		term, ready := g.LeaderReady()
-		if t.led, t.term = ready || g.IsLeader(), 0; ready {
-			t.term = term
-		}
-		if ready && !t.cfg.Read {
-			if err := g.Settled(ctx); err != nil {
-				return err
-			}
-		}
+	if err := t.awaitReadIndex(ctx, noWait); err != nil {
+		return err
 	}
 	var err error
 	t.store, err = t.copy.store.Begin(ctx, t.storeConfig(noWait))
@@ -445,6 +421,7 @@ func (t *tx) end() {
 		return
 	}
 	t.ended = true
+	t.endStrictRead()
 	if t.open != nil {
 		t.open.Close()
 	}
@@ -500,7 +477,7 @@ func (t *tx) token() string {
 func (t *tx) confirm() error {
 	if t.leaderRead() {
 		ctx, w := t.n.waits(t.ctx, forLeader)
-		err := t.copy.group.Confirm(ctx, t.term)
+		err := t.confirmLeaderRead(ctx)
 		w.End(err)
 		return err
 	}

@@ -66,10 +66,6 @@ func (n *Node) serveBackup(w http.ResponseWriter, r *http.Request) {
 func (d *database) awaitNow(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, backupWait)
 	defer cancel()
-	if d.leadsHere() {
-		_, err := d.currentHere(ctx)
-		return err
-	}
 	return d.current(ctx)
 }
 

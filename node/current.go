@@ -49,13 +49,7 @@ func (t *tx) awaitFresh(ctx context.Context) error {
 	began := time.Now()
 	wait, cancel := context.WithTimeout(ctx, t.n.now().BookmarkTimeout)
 	defer cancel()
-	var err error
-	if d.leadsHere() {
-		_, err = d.currentHere(wait)
-	} else {
-		err = d.current(wait)
-	}
-	if err != nil {
+	if err := d.current(wait); err != nil {
 		if context.Cause(ctx) != nil {
 			return context.Cause(ctx)
 		}
@@ -69,7 +63,7 @@ func (t *tx) awaitFresh(ctx context.Context) error {
 func (d *database) current(ctx context.Context) (err error) {
 	ctx, w := d.n.waits(ctx, forLeader)
 	defer func() { w.End(err) }()
-	for began := time.Now(); !d.leadsHere(); d.forgetLeader() {
+	for began := time.Now(); ; d.forgetLeader() {
 		index, err := d.askCurrent(ctx)
 		if err == nil {
 			return d.n.follow(ctx, d.store, index)
@@ -81,10 +75,12 @@ func (d *database) current(ctx context.Context) (err error) {
 			return context.Cause(ctx)
 		}
 	}
-	return nil
 }
 
 func (d *database) askCurrent(ctx context.Context) (index uint64, err error) {
+	if d.leadsHere() {
+		return d.currentHere(ctx)
+	}
 	leader := d.n.leaderOf(ctx, &d.def)
 	if leader == "" || leader == d.n.id {
 		return 0, errNoLeader
@@ -100,19 +96,11 @@ func (d *database) askCurrent(ctx context.Context) (index uint64, err error) {
 // currentHere gives the index of the last change that was committed when the call
 // began, as this leader knows it, and confirms that it leads.
 func (d *database) currentHere(ctx context.Context) (uint64, error) {
-	if d.group == nil {
+	if !d.leadsHere() {
 		return 0, commit.ErrNotLeader
 	}
-	term, ready := d.group.LeaderReady()
-	if !ready {
-		return 0, commit.ErrNotLeader
-	}
-	if err := d.group.Settled(ctx); err != nil {
+	if err := d.group.Linearize(ctx); err != nil {
 		return 0, err
 	}
-	index := d.store.Changed()
-	if d.group.Alone() {
-		return index, nil
-	}
-	return index, d.group.Confirm(ctx, term)
+	return d.store.Changed(), nil
 }

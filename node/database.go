@@ -53,6 +53,8 @@ type database struct {
 	suspected atomic.Pointer[learnedLeader]
 	telling   sync.Mutex    // guards news
 	news      chan struct{} // closes when somebody says who leads; nil when nobody waits
+
+	optimismFailed atomic.Pointer[time.Time] // see pessimisticFor
 }
 
 // mark is the bookmark of a position.

@@ -53,6 +53,7 @@ func (t *tx) run(text string, params *graph.Map) (*txResult, error) {
 	if err := t.admit(p); err != nil {
 		return nil, err
 	}
+	t.read.expectsWrite = p.Writes() && !p.Explain() && !p.Batches()
 	if err := t.snapshot(false); err != nil {
 		return nil, err
 	}

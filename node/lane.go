@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -265,6 +266,7 @@ func running(batch []*job) []*job {
 func commitTogether(batch []*job) error {
 	first := batch[0].t
 	first.store = nil
+	first.read.shared = slices.ContainsFunc(batch, func(j *job) bool { return j.t.takenForLeader() })
 	waits, release := untilOneEnds(batch)
 	defer release()
 	if err := first.snapshotIn(waits, false); err != nil {

@@ -28,7 +28,7 @@ type update struct {
 // update begins a statement that writes. One that returns nothing is carried out at
 // once: clients may never look at its result, only at whether it began.
 func (t *tx) update(p *cypher.Prepared, text string, params *graph.Map) (*update, error) {
-	t.write = true
+	t.write, t.read.expectsWrite = true, true
 	u := &update{t: t, prepared: p, text: text, params: params}
 	returns := len(p.Columns()) > 0
 	if returns {

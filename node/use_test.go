@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// Primaries that are read from get each commit by itself, not many at once as spare ones do.
+// Primaries that are read from get each commit by itself.
 func TestPrimariesWithReadersAreKeptFresh(t *testing.T) {
 	c := startCluster(t, "north", "south", "west")
 	d := c.driver("neo4j", c.members[0])

@@ -151,14 +151,10 @@ type guardedPipeline struct {
 	to    raft.ServerID
 }
 
-// AppendEntries sends entries, and returns when the next ones may be sent.
+// AppendEntries sends entries.
 func (p guardedPipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
 	p.trans.guard(args)
-	sent, err := p.pipeline.AppendEntries(args, resp)
-	if err == nil && len(args.Entries) > 0 {
-		p.rest()
-	}
-	return sent, err
+	return p.pipeline.AppendEntries(args, resp)
 }
 
 // Close ends the pipeline and what was not answered.

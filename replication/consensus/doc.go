@@ -17,8 +17,7 @@
 // holds everything that follows from them back until they are (ahead.go). The last
 // entries are kept at hand (recent.go), the log's file is filled with zeros before
 // it is needed (zeroed.go), and members hear of commits by the next entries or soon
-// by a notice (notice.go). Those that neither commits nor readers wait for get their
-// entries in batches (spare.go).
+// by a notice (notice.go). Linearizable reads use the read index (readindex.go).
 //
 // Known traps of the library and what is done about them: heartbeats are not
 // handled on the I/O goroutine (SetHeartbeatHandler is a no-op; upstream issue

@@ -62,8 +62,8 @@ func TestAFarMemberCommitsEarly(t *testing.T) {
 			began := time.Now()
 			g.Propose([]byte("early"))
 			time.Sleep(30 * ms)
-			if took := settled(); took > 0 {
-				t.Errorf("a read waits %v while nobody can know of the commit", took)
+			if r, err := g.ReadIndex(); err != nil || r.Index != index || r.Committed >= index {
+				t.Errorf("read index %+v (%v) while entry %d is announced", r, err, index)
 			}
 			if err := w.up["far"].WaitCommitted(t.Context(), index); err != nil || time.Since(began) > 65*ms {
 				t.Errorf("the far member knew of the commit after %v (%v)", time.Since(began), err)
@@ -118,7 +118,7 @@ func neverLost(t *testing.T, oneWay ...time.Duration) {
 		for round := range 400 {
 			for _, s := range members {
 				if g := w.up[s]; g.IsLeader() {
-					for range random.IntN(4) + random.IntN(10)/9*2*steadyRun { // now and then enough for members to be spare
+					for range random.IntN(4) + random.IntN(10)/9*64 { // now and then a burst
 						g.Propose([]byte(fmt.Sprint(round)))
 						time.Sleep(time.Duration(random.IntN(3)) * ms / 4)
 					}

@@ -10,14 +10,13 @@ import (
 )
 
 // followers are the members to which a leader has a pipeline open: it tells them of
-// commits (notice.go, early.go), and lets those rest that no commit waits for (spare.go).
+// commits (notice.go, early.go).
 // Others are behind or away, and raft alone deals with them.
 type followers struct {
 	g      *Group
 	mu     sync.Mutex
 	ways   map[raft.ServerID]*pipeline
 	last   replication.Position // the commit that there is to tell of
-	run    int                  // commits since the last pause
 	lastAt time.Time            // when it was applied here
 }
 
@@ -28,7 +27,7 @@ func (f *followers) opened(id raft.ServerID, p *pipeline) {
 	if f.ways == nil {
 		f.ways = map[raft.ServerID]*pipeline{}
 	}
-	f.ways[id], p.accepted = p, f.accepted
+	f.ways[id] = p
 }
 
 func (f *followers) closed(id raft.ServerID, p *pipeline) {

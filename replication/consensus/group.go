@@ -86,7 +86,6 @@ type Group struct {
 	fsm       *fsm
 	followers followers
 	early     early
-	use       use
 	ready     atomic.Uint64 // the term in which this leader's barrier was applied
 	floor     atomic.Uint64 // the index applied then
 	stop      chan struct{}
@@ -146,7 +145,6 @@ func Open(cfg Config) (*Group, error) {
 	g.wire.admit = g.elector.admit
 	g.wire.amend = func(m raft.RPC, answer raft.RPCResponse) {
 		g.goBack(m, answer)
-		g.use.report(answer)
 	}
 	member, err := raft.NewRaft(rc, g.fsm, observedLog{log, g}, log, known, guardedTransport{g.elector, log, &g.followers})
 	if err != nil {
@@ -312,11 +310,15 @@ func (g *Group) StepDownTo(server string) error {
 // Committed gives the last index applied here, which is committed.
 func (g *Group) Committed() uint64 { return g.fsm.applied.Index() }
 
-// WaitCommitted blocks until an index is committed and applied here; it is a Use.
+// WaitCommitted blocks until an index is committed and applied here.
 func (g *Group) WaitCommitted(ctx context.Context, index uint64) error {
-	g.Use()
 	return g.fsm.applied.Wait(ctx, index)
 }
+
+// Use has no effect: every member is sent every entry at once.
+//
+// Deprecated: calls can be removed.
+func (g *Group) Use() {}
 
 // Entries reads committed entries from an index on, about maxBytes of them.
 func (g *Group) Entries(from uint64, maxBytes int) ([]replication.Entry, error) {

@@ -27,7 +27,6 @@ func (f *followers) committed(e *raft.Log) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	pause := e.AppendedAt.Sub(f.lastAt)
-	f.countLocked(pause)
 	f.last, f.lastAt = replication.Position{Term: e.Term, Index: e.Index}, time.Now()
 	for _, p := range f.ways {
 		p.mayTell(f.last)
@@ -44,11 +43,8 @@ func (f *followers) committed(e *raft.Log) {
 // that have come meanwhile.
 func (f *followers) waitLocked(p *pipeline) {
 	p.waiting = true
-	index, delay := f.last.Index, noticeDelay
-	if p.standsBy.Load() {
-		delay = spareRest
-	}
-	time.AfterFunc(time.Until(f.lastAt.Add(delay)), func() {
+	index := f.last.Index
+	time.AfterFunc(time.Until(f.lastAt.Add(noticeDelay)), func() {
 		f.mu.Lock()
 		defer f.mu.Unlock()
 		p.waiting = false
@@ -58,11 +54,9 @@ func (f *followers) waitLocked(p *pipeline) {
 	})
 }
 
-// tellLocked sends a member the notice of the last commit, unless it was told of an index,
-// or will be by the entries that are gathered for it.
+// tellLocked sends a member the notice of the last commit, unless it was told of an index.
 func (f *followers) tellLocked(p *pipeline, index uint64) {
-	end, _ := f.g.log.LastIndex()
-	if gathering := p.spare.Load() && p.sent.Load() < end; !gathering && p.told.Load() < index {
+	if p.told.Load() < index {
 		go p.tell(f.notice(f.last))
 	}
 }

@@ -75,7 +75,6 @@ func (l observedLog) StoreLogs(es []*raft.Log) error {
 	if _, leads := l.g.LeaderReady(); leads && !l.g.Alone() {
 		return l.storeAhead(es, func() {
 			l.g.wrote(es)
-			l.g.followers.grown(es[len(es)-1].Index)
 			l.g.fsm.seen.sawAppend(es, began)
 		})
 	}

@@ -32,9 +32,7 @@ type pipeline struct {
 
 	owed atomic.Pointer[raft.AppendEntriesRequest] // the last notice that found no place
 
-	standing
-	// accepted hears of each answer with success. It is set before the first message, or nil.
-	accepted func(*pipeline, *raft.AppendEntriesRequest, *raft.AppendEntriesResponse)
+	waiting bool // a delayed notice is pending; guarded by followers.mu
 }
 
 // noticesMax is how many messages may be on their way for a notice to follow them: the
@@ -67,7 +65,6 @@ func (a *appending) end(err error) { a.err = err; a.answer.Done() }
 
 func newPipeline(l *link) *pipeline {
 	p := &pipeline{link: l, due: make(chan *appending, rpcsInFlight), ready: make(chan raft.AppendFuture, rpcsInFlight), done: make(chan struct{}), sending: make(chan struct{}, 1)}
-	p.wake = make(chan struct{}, 1)
 	go p.read()
 	return p
 }
@@ -101,16 +98,11 @@ func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.App
 	return a, nil
 }
 
-// commitIn gives the commit index that a message is to tell. A member that stands by is
-// told nothing new while a commit waits for its answer: it applies many entries at the
-// next notice, and not one before each answer.
+// commitIn gives the commit index that a message is to tell.
 func (p *pipeline) commitIn(q *raft.AppendEntriesRequest) uint64 {
 	commit := q.LeaderCommitIndex
 	if sure := p.sure.Load(); sure != nil && sure.Term == q.Term {
 		commit = max(commit, min(sure.Index, lastOf(q)))
-	}
-	if len(q.Entries) > 0 && commit < lastOf(q) && p.standsBy.Load() && !p.spare.Load() {
-		return min(commit, p.told.Load())
 	}
 	return commit
 }
@@ -208,9 +200,6 @@ func (p *pipeline) answers() error {
 			}
 			if a.resp.Success {
 				p.known.Store(max(p.known.Load(), a.args.LeaderCommitIndex))
-				if p.accepted != nil {
-					p.accepted(p, a.args, a.resp)
-				}
 			}
 			p.give(a, err)
 			if errors.Is(err, errBadFrame) {
