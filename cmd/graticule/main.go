@@ -13,6 +13,7 @@ import (
 
 	"graticule/cmd/graticule/backup"
 	"graticule/cmd/graticule/bench"
+	"graticule/cmd/graticule/config"
 	"graticule/cmd/graticule/csvimport"
 	"graticule/cmd/graticule/demo"
 	"graticule/cmd/graticule/server"
@@ -47,6 +48,6 @@ func command(called string) *cobra.Command {
 		Short:         "A geo-distributed graph database for Neo4j drivers and Cypher",
 		SilenceErrors: true,
 	}
-	root.AddCommand(server.Command(), backup.Command(), bench.Command(), demo.Command(), csvimport.Command(), shell.Command(), versionCommand())
+	root.AddCommand(server.Command(), backup.Command(), bench.Command(), demo.Command(), config.Command(), csvimport.Command(), shell.Command(), versionCommand())
 	return root
 }

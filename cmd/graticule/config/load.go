@@ -1,118 +1,44 @@
 package config
 
 import (
-	"bufio"
 	"cmp"
 	"fmt"
 	"io"
+	"log/slog"
 	"net"
 	"path/filepath"
-	"sort"
 	"strings"
 
-	"graticule/internal/bom"
 	"graticule/node"
 )
 
 // Sources are the places settings come from, weakest first.
 type Sources struct {
-	File  io.Reader         // neo4j.conf style: name=value lines, # comments; nil means none
+	File  io.Reader         // neo4j.conf style: Java properties; nil means none
 	Env   []string          // as os.Environ gives it
 	Flags map[string]string // setting name to value
+
+	APOC           io.Reader // apoc.conf, read after File; nil means none
+	ExpandCommands bool      // run values of the form $(command)
 }
 
 // containerOnly are NEO4J_ variables of container images that are not settings.
 var containerOnly = map[string]bool{
 	"NEO4J_AUTH": true, "NEO4J_ACCEPT_LICENSE_AGREEMENT": true, "NEO4J_PLUGINS": true, "NEO4J_HOME": true, "NEO4J_CONF": true,
 	"NEO4J_EDITION": true, "NEO4J_URI": true, "NEO4J_USERNAME": true, "NEO4J_PASSWORD": true, "NEO4J_DATABASE": true,
+	"NEO4J_AUTH_PATH": true, "NEO4J_SHA256": true, "NEO4J_TARBALL": true, "NEO4J_DEBUG": true,
 }
 
 // Load reads all sources into a Config. The warnings name settings that are
-// not known; the error names every value that cannot be read.
+// not known or not supported; the error names every value that cannot be read.
 func Load(s Sources) (cfg node.Config, warnings []string, err error) {
-	given := map[string]string{}
-	if s.File != nil {
-		if err := readFile(s.File, given); err != nil {
-			return cfg, nil, err
+	in, err := inspect(s)
+	for _, f := range in.findings {
+		if f.level >= slog.LevelWarn {
+			warnings = append(warnings, f.text)
 		}
 	}
-	known := map[string]setting{}
-	byEnv := map[string]string{}   // looked up with single underscores, as many write them
-	spelled := map[string]string{} // spelled in full, for suggestions
-	for _, st := range settings() {
-		known[st.name] = st
-		byEnv[collapse(envName("NEO4J_", st.name))] = st.name
-		byEnv[collapse(envName("GRATICULE_", st.name))] = st.name
-		spelled[envName("NEO4J_", st.name)] = st.name
-	}
-	for _, kv := range s.Env {
-		key, value, _ := strings.Cut(kv, "=")
-		if !strings.HasPrefix(key, "NEO4J_") && !strings.HasPrefix(key, "GRATICULE_") {
-			continue
-		}
-		switch name, ok := byEnv[collapse(key)]; {
-		case ok:
-			given[name] = value
-		case strings.HasPrefix(collapse(key), leaderTagEnv):
-			given[leaderTag+"."+collapse(key)[len(leaderTagEnv):]] = value
-		case key == "NEO4J_AUTH" || key == "GRATICULE_AUTH":
-			if err := auth(&cfg, value); err != nil {
-				return cfg, nil, err
-			}
-		case containerOnly[key]:
-		default:
-			warnings = append(warnings, unknown(key, spelled))
-		}
-	}
-	for name, value := range s.Flags {
-		given[name] = value
-	}
-	if err := blockNetworks(&cfg, privateNetworks); err != nil { // unset is not empty
-		return cfg, nil, err
-	}
-	cfg.QueryLog.Parameters = true
-	names := make([]string, 0, len(given))
-	for name := range given {
-		names = append(names, name)
-	}
-	sort.Strings(names)
-	var bad []string
-	for _, name := range names {
-		st, ok := known[name]
-		if database, one := strings.CutPrefix(name, leaderTag+"."); one {
-			st, ok = setting{kind: tagFor(database)}, true
-		}
-		if !ok {
-			warnings = append(warnings, unknown(name, known))
-			continue
-		}
-		if st.read == nil {
-			continue
-		}
-		if err := st.read(&cfg, strings.TrimSpace(given[name])); err != nil {
-			bad = append(bad, fmt.Sprintf("setting %s: %v", name, err))
-		}
-	}
-	if err := policies(&cfg, given); err != nil {
-		bad = append(bad, err.Error())
-	}
-	if len(bad) > 0 {
-		return cfg, warnings, fmt.Errorf("%s", strings.Join(bad, "; "))
-	}
-	defaultHosts(&cfg, given)
-	for _, st := range settings() {
-		value, explicit := given[st.name]
-		if !explicit {
-			value = st.initial
-		}
-		if st.name == "server.cluster.secret" && value != "" {
-			value = "*****"
-		}
-		cfg.Settings = append(cfg.Settings, node.Setting{
-			Name: st.name, Value: value, Started: value, Default: st.initial, Valid: st.valid, Description: st.description, Explicit: explicit, Live: st.live, Read: st.read,
-		})
-	}
-	return cfg, warnings, nil
+	return in.cfg, warnings, err
 }
 
 // defaultHosts fills in the hosts that listen and advertised addresses left out.
@@ -177,39 +103,10 @@ func withHost(host, port, fallback string) string {
 	return net.JoinHostPort(strings.Trim(host, "[]"), port)
 }
 
-// readFile reads name=value lines. A backslash at its end continues a line, as in the
-// properties files of Java, which Neo4j reads.
-func readFile(r io.Reader, into map[string]string) error {
-	lines := bufio.NewScanner(bom.NewReader(r))
-	before := ""
-	for n := 1; lines.Scan(); n++ {
-		line := before + strings.TrimSpace(lines.Text())
-		if before = ""; line == "" || strings.HasPrefix(line, "#") {
-			continue
-		}
-		if begun, goesOn := strings.CutSuffix(line, `\`); goesOn {
-			before = begun
-			continue
-		}
-		name, value, ok := strings.Cut(line, "=")
-		if !ok {
-			return fmt.Errorf("configuration line %d: want name=value", n)
-		}
-		into[strings.TrimSpace(name)] = strings.TrimSpace(value)
-	}
-	return lines.Err()
-}
-
 // envName gives the environment variable of a setting: "_" doubles, "." becomes "_".
 func envName(prefix, name string) string {
 	return prefix + strings.ReplaceAll(strings.ReplaceAll(name, "_", "__"), ".", "_")
 }
-
-// leaderTagEnv begins the variables of leaderTag for one database.
-var leaderTagEnv = collapse(envName("NEO4J_", leaderTag+"."))
-
-// collapse makes "__" and "_" the same: no two settings differ by that alone.
-func collapse(env string) string { return strings.ReplaceAll(env, "__", "_") }
 
 // auth reads NEO4J_AUTH: user/password or none.
 func auth(cfg *node.Config, value string) error {

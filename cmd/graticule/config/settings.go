@@ -62,6 +62,10 @@ func settings() []setting {
 		{"server.cluster.secret", "", "Shared secret of the cluster; its certificates are derived from it.", text(func(c *node.Config) *string { return &c.Secret })},
 		{"server.cluster.system_database_mode", "PRIMARY", "Accepted for compatibility; the founding servers hold the system primaries.", kind{valid: aText, read: ignore}},
 		{"server.cluster.max_format_level", "0", "Keeps the cluster at or below this format level, so that an upgrade can be rolled back; 0 means no limit.", integer(func(c *node.Config) *int { return &c.MaxFormatLevel })},
+		{discoveryListen, ":5000", "Replaces server.cluster.listen_address when dbms.cluster.discovery.endpoints names discovery ports.", kind{valid: aText}},
+		{discoveryAdvertised, ":5000", "Replaces server.cluster.advertised_address in the same case.", kind{valid: aText}},
+		{raftAdvertised, "", "Its host is advertised for a cluster port that listens on all interfaces, unless another setting names one.", kind{valid: aText}},
+		{strictValidation, "false", "Whether an unknown setting stops a first start.", kind{valid: aBoolean}},
 		{"server.region", "", "Region this server stands in.", text(func(c *node.Config) *string { return &c.Region })},
 		{"server.zone", "", "Zone within the region.", text(func(c *node.Config) *string { return &c.Zone })},
 		{"initial.server.tags", "", "Comma-separated tags of this server.", list(func(c *node.Config) *[]string { return &c.Tags })},
@@ -341,7 +345,7 @@ func ignore(*node.Config, string) error { return nil }
 
 func resolver(_ *node.Config, v string) error {
 	if !strings.EqualFold(v, "LIST") && !strings.EqualFold(v, "DNS") {
-		return fmt.Errorf("%q is not served; use LIST or DNS, and name the servers in dbms.cluster.endpoints", v)
+		return fmt.Errorf("%q is not served; use LIST or DNS, and name the servers in dbms.cluster.endpoints (on Kubernetes: DNS, with the name of a headless service)", v)
 	}
 	return nil
 }

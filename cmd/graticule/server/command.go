@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"os"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -15,9 +13,8 @@ import (
 
 // Command is `graticule server`.
 func Command() *cobra.Command {
-	var file, logFormat, logLevel, data string
-	var set []string
-	var seeds string
+	var logFormat, logLevel string
+	var settings config.Flags
 	cmd := &cobra.Command{
 		Use:   "server",
 		Short: "Run one server",
@@ -27,25 +24,11 @@ them) and --set; later ones win. Without seeds it is a single durable server.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			cmd.SilenceUsage = true
-			flags := map[string]string{}
-			for _, kv := range set {
-				name, value, ok := strings.Cut(kv, "=")
-				if !ok {
-					return fmt.Errorf("--set %q: want name=value", kv)
-				}
-				flags[name] = value
-			}
-			if data != "" {
-				flags["server.directories.data"] = data
-			}
-			if seeds != "" {
-				flags["dbms.cluster.endpoints"] = seeds
-			}
 			log, err := logger(cmd.ErrOrStderr(), logFormat, logLevel)
 			if err != nil {
 				return err
 			}
-			cfg, err := load(file, flags, log)
+			cfg, err := settings.Config(log)
 			if err != nil {
 				return err
 			}
@@ -57,31 +40,10 @@ them) and --set; later ones win. Without seeds it is a single durable server.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&file, "config", "", "configuration file, such as neo4j.conf")
-	f.StringArrayVar(&set, "set", nil, "a setting as name=value; may be given many times")
-	f.StringVar(&data, "data", "", "folder of this server's data (server.directories.data)")
-	f.StringVar(&seeds, "seeds", "", "cluster addresses of servers to find the cluster by (dbms.cluster.endpoints)")
+	settings.Register(f)
 	f.StringVar(&logFormat, "log-format", "text", "text or json")
 	f.StringVar(&logLevel, "log-level", "info", "debug, info, warn or error")
 	return cmd
-}
-
-func load(file string, flags map[string]string, log *slog.Logger) (node.Config, error) {
-	sources := config.Sources{Env: os.Environ(), Flags: flags}
-	if file != "" {
-		f, err := os.Open(file)
-		if err != nil {
-			return node.Config{}, fmt.Errorf("open configuration: %w", err)
-		}
-		defer f.Close()
-		sources.File = f
-	}
-	cfg, warnings, err := config.Load(sources)
-	for _, w := range warnings {
-		log.Warn(w)
-	}
-	cfg.Logger = log
-	return cfg, err
 }
 
 func logger(w io.Writer, format, level string) (*slog.Logger, error) {
