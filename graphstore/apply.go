@@ -53,13 +53,34 @@ func (s *Store) Apply(entries []replication.Entry) ([]replication.Result, error)
 		return nil, err
 	}
 	results := make([]replication.Result, len(entries))
+	for from := 0; from < len(entries); {
+		to := len(entries)
+		mark := slices.IndexFunc(entries[from:], isChecksumMark)
+		if mark >= 0 { // a batch ends there, so that the state at exactly that index exists
+			to = from + mark + 1
+		}
+		before := s.Applied().Index
+		if err := s.applyBatch(entries[from:to], results[from:to]); err != nil {
+			return results, err
+		}
+		if mark >= 0 && s.Applied().Index > before {
+			s.pinState()
+		}
+		from = to
+	}
+	return results, nil
+}
+
+// applyBatch applies entries and publishes one state.
+func (s *Store) applyBatch(entries []replication.Entry, results []replication.Result) error {
 	bad := map[int]error{}
 	for {
 		failed, err := s.applyAll(entries, results, bad)
 		if failed < 0 {
-			return results, err
+			return err
 		}
-		bad[failed] = err // its operations cannot be replayed: skip it everywhere alike
+		s.cfg.Logger.Warn("a commit is rejected on every replica", "index", entries[failed].Index, "error", err)
+		bad[failed] = err
 	}
 }
 
@@ -84,8 +105,8 @@ func (s *Store) applyAll(entries []replication.Entry, results []replication.Resu
 		}
 		env, err := replication.DecodeEnvelope(e.Data)
 		switch {
-		case errors.Is(err, replication.ErrNewer):
-			return -1, fmt.Errorf("entry %d: %w", e.Index, err)
+		case errors.Is(err, replication.ErrNewer), err != nil && s.cfg.Strict:
+			return -1, s.stoppedAt(e, err)
 		case err != nil:
 			results[i].Err = err
 			continue
@@ -98,6 +119,9 @@ func (s *Store) applyAll(entries []replication.Entry, results []replication.Resu
 		case replication.KindLease:
 			r := reader{b: env.Payload}
 			l := Lease{FirstNode: graph.NodeID(st.nextNode), Nodes: r.uvarint(), FirstRel: graph.RelID(st.nextRel), Rels: r.uvarint()}
+			if r.err != nil && s.cfg.Strict {
+				return -1, s.stoppedAt(e, r.err)
+			}
 			if results[i].Err = r.err; r.err == nil && max(l.Nodes, l.Rels) > math.MaxUint32 {
 				results[i].Err = fmt.Errorf("%w: a lease of %d nodes and %d relationships", ErrBadChangeset, l.Nodes, l.Rels)
 			} else if r.err == nil {
@@ -108,7 +132,9 @@ func (s *Store) applyAll(entries []replication.Entry, results []replication.Resu
 		case replication.KindChangeset:
 			r := reader{b: env.Payload}
 			var c Commit
-			if c.payload(&r); r.err != nil {
+			if c.payload(&r); r.err != nil && s.cfg.Strict {
+				return -1, s.stoppedAt(e, r.err)
+			} else if r.err != nil {
 				results[i].Err = r.err
 				continue
 			}
@@ -116,17 +142,18 @@ func (s *Store) applyAll(entries []replication.Entry, results []replication.Resu
 				results[i].Value = AppliedInfo{Index: first, Duplicate: true}
 				continue
 			}
-			if err := st.replaySafely(c.Changeset); errors.Is(err, replication.ErrNewer) {
-				return -1, fmt.Errorf("entry %d: %w", e.Index, err)
-			} else if err != nil {
+			if err := st.replaySafely(c.Changeset); err != nil {
+				if cause := s.stopCause(&c, err); cause != nil {
+					return -1, s.stoppedAt(e, cause)
+				}
 				return i, err
 			}
-			ids = append(ids, appliedID{c.ID, c.Token, e.Index})
+			ids = append(ids, appliedID{c.ID, storedToken(c.Token), e.Index})
 			st.changed = e.Index
 			results[i].Value = AppliedInfo{Index: e.Index}
 		case replication.KindMark:
 		default:
-			return -1, fmt.Errorf("entry %d of kind %d: %w", e.Index, env.Kind, replication.ErrNewer)
+			return -1, s.stoppedAt(e, fmt.Errorf("unknown kind of entry %d: %w", env.Kind, replication.ErrNewer))
 		}
 	}
 	if st.position == current.position {
@@ -174,6 +201,9 @@ type dedupe struct {
 	origins map[[16]byte]*originLog
 	tokens  map[string]uint64
 	order   []string // client tokens, oldest first
+
+	scoped    map[string]uint64 // newest index of the scoped tokens, by the digest of their key
+	tokensMax int
 }
 
 // originLog maps an origin's sequences, which may jump, to log indexes. The
@@ -183,19 +213,20 @@ type originLog struct {
 }
 
 func newDedupe() dedupe {
-	return dedupe{mu: &sync.RWMutex{}, origins: map[[16]byte]*originLog{}, tokens: map[string]uint64{}}
+	return dedupe{mu: &sync.RWMutex{}, origins: map[[16]byte]*originLog{}, tokens: map[string]uint64{},
+		scoped: map[string]uint64{}, tokensMax: tokensKept}
 }
 
 func (d *dedupe) find(id CommitID, token string, batch []appliedID) (uint64, bool) {
 	for i := range batch {
-		if batch[i].id == id || (token != "" && batch[i].token == token) {
+		if batch[i].id == id {
 			return batch[i].index, true
 		}
 	}
 	d.mu.RLock()
 	defer d.mu.RUnlock()
 	if token != "" {
-		if index, ok := d.tokens[token]; ok {
+		if index, ok := d.findToken(token, batch); ok {
 			return index, true
 		}
 	}
@@ -213,11 +244,6 @@ func (d *dedupe) add(id CommitID, index uint64) *originLog {
 	}
 	o.indexes.Set(id.Sequence, index)
 	return o
-}
-
-func (d *dedupe) addToken(token string, index uint64) {
-	d.tokens[token] = index
-	d.order = append(d.order, token)
 }
 
 // record remembers commits, and gives what changes on disk by that.
@@ -240,10 +266,8 @@ func (d *dedupe) record(ids []appliedID) (out []pair) {
 		}
 		d.addToken(a.token, a.index)
 		put(append([]byte{prefixClient}, a.token...), binary.AppendUvarint(nil, a.index))
-		if len(d.order) > tokensKept {
-			delete(d.tokens, d.order[0])
-			put(append([]byte{prefixClient}, d.order[0]...), nil)
-			d.order = d.order[1:]
+		if len(d.order) > d.tokensMax {
+			put(append([]byte{prefixClient}, d.evictToken()...), nil)
 		}
 	}
 	return out

@@ -137,13 +137,11 @@ func (r *recorder) value(v graph.Value) error {
 	return err
 }
 
-// replaySafely is replay that makes an error of a panic. Bytes and state are the
-// same on every copy, so all of them skip the changeset alike; without this, one
-// bad entry would end every server that applies it.
+// replaySafely is replay that turns a panic into an error, which stops this replica instead of the whole server.
 func (s *state) replaySafely(changeset []byte) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			err = fmt.Errorf("%w: replay ended in %v", ErrBadChangeset, p)
+			err = fmt.Errorf("%w: replay ended in %v", errUndecodable, p)
 		}
 	}()
 	return s.replay(changeset)
@@ -237,17 +235,17 @@ func (s *state) replay(changeset []byte) error {
 		case opDeleteRel:
 			s.deleteRel(graph.RelID(r.uvarint()))
 		case opCreateIndex:
-			if d := r.index(); r.err == nil {
+			if d := r.knownIndex(); r.err == nil {
 				s.addIndex(d)
 			}
 		case opDropIndex:
 			s.dropIndex(r.string())
 		case opCreateConstraint:
-			if d := r.constraint(); r.err == nil {
+			if d := r.knownConstraint(); r.err == nil {
 				s.addConstraint(d)
 			}
 		case opCreateDependent:
-			d := r.constraint()
+			d := r.knownConstraint()
 			d.Dependent, d.EnforcedLabel = true, r.string()
 			if r.err == nil {
 				s.addConstraint(d)

@@ -199,7 +199,7 @@ func (r *reader) value(depth int) graph.Value {
 		if zone.Name = r.string(); zone.Name != "" {
 			loc, err := temporal.Load(zone.Name)
 			if err != nil {
-				r.err = fmt.Errorf("load time zone %q: %w", zone.Name, err)
+				r.err = fmt.Errorf("%w: load time zone %q: %w", errUndecodable, zone.Name, err)
 				return graph.Null
 			}
 			zone.Loc = loc
@@ -215,6 +215,12 @@ func (r *reader) value(depth int) graph.Value {
 		return graph.PointOf(p)
 	case graph.KindVector:
 		c := graph.Coordinate(r.varint())
+		switch c {
+		case graph.Int8, graph.Int16, graph.Int32, graph.Int64, graph.Float32, graph.Float64:
+		default:
+			r.unknown("type of coordinate", int(c))
+			return graph.Null
+		}
 		xs := make([]graph.Value, r.count())
 		for i := range xs {
 			if c < 0 {
@@ -228,7 +234,7 @@ func (r *reader) value(depth int) graph.Value {
 		most := r.fixed()
 		return graph.UUIDOf(most, r.fixed())
 	}
-	r.fail()
+	r.unknown("kind of value", int(kind))
 	return graph.Null
 }
 

@@ -87,7 +87,7 @@ func (t *lockTable) acquire(ctx context.Context, tx *Tx, kind, id uint64, timeou
 		t.mu.Unlock()
 		return nil
 	}
-	if l.owner == tx {
+	if l.owner == tx || tx.cfg.Overtake {
 		t.mu.Unlock()
 		return nil
 	}

@@ -45,6 +45,12 @@ type Config struct {
 	Buffer      int64         // bytes of changes that are kept in memory until they are written out in order: the more, the less often the files below are rewritten; 0 means little
 	Logger      *slog.Logger
 	OnFatal     func(error) // must not return; nil logs and exits the process
+
+	// Strict makes Apply stop at malformed entries too, not only at those of a newer version. Servers set it: what is
+	// malformed to one replica may be valid to another.
+	Strict bool
+	// OnStopped, if set, is told from within Apply why it returns replication.ErrStopped.
+	OnStopped func(error)
 }
 
 func (cfg Config) withDefaults() Config {
@@ -80,6 +86,7 @@ type Store struct {
 	loaded  atomic.Bool // all of the store was read once
 
 	landings landings
+	pins     sync.Map // *pin by log index
 
 	// Work in the background, of populate.go. working ends with the open store;
 	// busy holds the indexes with work going on, guarded by applyMu.
@@ -238,6 +245,7 @@ func (s *Store) load() (*state, error) {
 	if err := it.Error(); err != nil {
 		return nil, err
 	}
+	s.seen.sortTokens()
 	st.finishLoad(defs)
 	st.changed = st.position.Index
 	return st, nil

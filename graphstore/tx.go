@@ -20,6 +20,7 @@ type TxConfig struct {
 	IDs         IDSource                   // needed to create entities
 	LockTimeout time.Duration              // longest wait for another writer; 0 means as long as the context lives
 	NoWait      bool                       // give ErrConflict instead of waiting
+	Overtake    bool                       // write without a lock that is taken: its owner may be waiting for this transaction
 	Waits       func() (ended func(error)) // hears of each wait for another writer; may be nil
 	Transaction uint64                     // the caller's number for it, which Locks tells
 }
