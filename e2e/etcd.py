@@ -6,7 +6,7 @@ Starts three servers (loopback.py) and measures them in turns with etcd's member
 `graticule bench writes` through Bolt, then bench/etcd with all members in one process,
 which share memory and a scheduler, then with each in a process of its own. Prints
 commits and puts a second, medians of the rounds, and the ratio of each round as median,
-least and most; for the first number of clients once more while all copies have readers.
+least and most.
 Needs Go for bench/etcd.
 """
 import json
