@@ -307,6 +307,9 @@ func (n *Node) await(ctx context.Context, database string, p replication.Positio
 // way, and what it had before it was started.
 func (t *tx) awaitBookmarks(ctx context.Context, marks routing.Bookmarks) error {
 	if t.copy != nil {
+		if err := t.copy.awaitLoaded(ctx); err != nil {
+			return err
+		}
 		if err := t.copy.awaitResumed(ctx); err != nil {
 			return err
 		}
@@ -314,7 +317,6 @@ func (t *tx) awaitBookmarks(ctx context.Context, marks routing.Bookmarks) error 
 		if ok && p.Incarnation != t.def.Incarnation {
 			return status.New(status.InvalidBookmark, "08N12", "The bookmark is of an earlier incarnation of database '%s'.", t.def.Name)
 		}
-		p.Index = max(p.Index, replication.Founding(0).Index)
 		if t.copy.store.Applied().Index < p.Index {
 			if err := t.n.await(ctx, t.def.Name, p, t.copy.store); err != nil {
 				return err

@@ -45,6 +45,10 @@ func (n *Node) serveBackup(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, fmt.Sprintf("This server has no open copy of database %q. Ask one of %s.", def.Name, strings.Join(holders, ", ")), http.StatusMisdirectedRequest)
 		return
 	}
+	if err := d.awaitLoaded(r.Context()); err != nil {
+		http.Error(w, err.Error(), http.StatusServiceUnavailable)
+		return
+	}
 	if r.FormValue("stale") != "true" {
 		if err := d.awaitNow(r.Context()); err != nil {
 			http.Error(w, fmt.Sprintf("It is not known whether this copy has all commits of database %q (%v). Try again, or take it as it is: graticule backup --stale, or ?stale=true.", def.Name, err), http.StatusServiceUnavailable)

@@ -8,7 +8,6 @@ import (
 
 	"graticule/graph"
 	"graticule/region"
-	"graticule/replication"
 	"graticule/status"
 )
 
@@ -28,7 +27,7 @@ const allBehind = "*"
 
 // behind tells whether drivers should rather read from another copy.
 func (d *database) behind() bool {
-	if d.halt.on() || d.store.Applied().Index < replication.Founding(0).Index {
+	if d.halt.on() || !d.loaded() {
 		return true
 	}
 	if d.feed == nil {

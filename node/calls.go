@@ -13,6 +13,7 @@ import (
 	"graticule/catalog"
 	"graticule/commit"
 	"graticule/graphstore"
+	"graticule/internal/idle"
 	"graticule/internal/room"
 	"graticule/node/internal/peerauth"
 	"graticule/replication/consensus"
@@ -76,7 +77,7 @@ func decodeError(text string) error {
 
 // call asks another server and decodes its answer into out.
 func (n *Node) call(ctx context.Context, server string, req request, out any) error {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := idle.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	return n.callLong(ctx, server, req, out)
 }
@@ -117,13 +118,14 @@ func (n *Node) ask(ctx context.Context, addr, server string, kind transport.Kind
 	defer c.Close()
 	stop := context.AfterFunc(ctx, c.Reset)
 	defer stop()
-	if _, err := c.Write(body); err != nil {
+	tracked := idle.Track(ctx, c)
+	if _, err := tracked.Write(body); err != nil {
 		return nil, fmt.Errorf("%w: %v", errNoAnswer, err)
 	}
 	if err := c.CloseWrite(); err != nil {
 		return nil, fmt.Errorf("%w: %v", errNoAnswer, err)
 	}
-	answer, err := io.ReadAll(io.LimitReader(c, callMax+1))
+	answer, err := io.ReadAll(io.LimitReader(tracked, callMax+1))
 	if err == nil && len(answer) > callMax {
 		err = fmt.Errorf("the answer is longer than %d MiB", callMax>>20)
 	}
@@ -168,6 +170,15 @@ func (g groupNetwork) Dial(ctx context.Context, server string) (net.Conn, error)
 		return nil, fmt.Errorf("%w: server %s is not known", errNoAnswer, server)
 	}
 	return g.n.network.Dial(ctx, m.Cluster, server, transport.Raft, []byte(g.group))
+}
+
+// DialBulk opens a raft connection that shares nothing with others, for a snapshot.
+func (g groupNetwork) DialBulk(ctx context.Context, server string) (net.Conn, error) {
+	m, ok := g.n.members.Topology().Member(server)
+	if !ok {
+		return nil, fmt.Errorf("%w: server %s is not known", errNoAnswer, server)
+	}
+	return g.n.network.DialDedicated(ctx, m.Cluster, server, transport.Raft, []byte(g.group))
 }
 
 // heartbeatsGroup stands in the place of a group's name on connections that carry the
@@ -274,15 +285,14 @@ func (n *Node) commitFor(ctx context.Context, database string, term uint64, b []
 	return append([]byte{0}, out...)
 }
 
-// commitAt sends a commit to the leader.
+// commitAt sends a commit to the leader. That takes as long as its size demands: the caller ends ctx when the leader
+// falls silent.
 func (n *Node) commitAt(ctx context.Context, leader, database string, c *graphstore.Commit) (commit.Applied, error) {
 	var out commit.Applied
 	m, ok := n.members.Topology().Member(leader)
 	if !ok {
 		return out, commit.ErrNotLeader
 	}
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
-	defer cancel()
 	answer, err := n.ask(ctx, m.Cluster, leader, transport.Commit, commitHeader(ctx, database), c.Append(nil))
 	if err != nil {
 		return out, errors.Join(commit.ErrOutcomeUnknown, err)

@@ -55,6 +55,10 @@ type Config struct {
 	DefaultDatabase                      string // default "neo4j"
 	AutoEnable                           bool   // enable servers that join after founding
 
+	// RaftLogBytes is by how much a database's raft log grows between two snapshots, unless the database is larger;
+	// default 256 MiB.
+	RaftLogBytes int64
+
 	// MaxFormatLevel keeps the cluster from rising above a format level, so that an upgrade can still be rolled back;
 	// 0 means no limit.
 	MaxFormatLevel int

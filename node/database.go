@@ -171,7 +171,7 @@ func (n *Node) openDatabase(ctx context.Context, def catalog.Database) (*databas
 	ctx, d.stop = context.WithCancel(ctx)
 	d.life = ctx
 	if d.role == "secondary" {
-		d.feed = &stream.Receiver{Machine: store, Dir: dir, Logger: n.log, Dial: d.dialFeed, Applied: d.received, Room: n.room}
+		d.feed = &stream.Receiver{Machine: store, Dir: dir, Logger: n.log.With("database", def.Name), Level: n.formatLevel, Dial: d.dialFeed, Applied: d.received, Room: n.room}
 		d.wg.Add(1)
 		go func() {
 			defer d.wg.Done()
@@ -179,7 +179,7 @@ func (n *Node) openDatabase(ctx context.Context, def catalog.Database) (*databas
 		}()
 		return d, nil
 	}
-	member := consensus.Config{Group: def.ID, Server: n.id, Log: n.logs, Dir: n.path("databases", def.ID, "snapshots"), Machine: store, Network: groupNetwork{n, def.ID}, Heartbeats: n.heartbeats, RTT: n.worstRTT(), Distance: n.worstRTT, Logger: n.log.With("database", def.Name), Ready: func() { n.announceLead(def.ID) }, Observe: d.observe, Term: d.termOf}
+	member := consensus.Config{Group: def.ID, Server: n.id, Log: n.logs, Dir: n.path("databases", def.ID, "snapshots"), Machine: store, Network: groupNetwork{n, def.ID}, Heartbeats: n.heartbeats, RTT: n.worstRTT(), Distance: n.worstRTT, Logger: n.log.With("database", def.Name), Ready: func() { n.announceLead(def.ID) }, Observe: d.observe, Term: d.termOf, Level: n.formatLevel, LogBytes: n.cfg.RaftLogBytes}
 	founds := slices.Contains(def.Founders, n.id)
 	if founds && def.Seeder == n.id {
 		err = n.foundSeeded(member, def.Founders)
@@ -352,6 +352,9 @@ func (d *database) commitTx(ctx context.Context, c *graphstore.Commit) (applied 
 		case err == nil:
 			return applied, d.awaitOwn(ctx, applied.Position.Index)
 		case errors.Is(err, commit.ErrOutcomeUnknown):
+			if time.Since(began) > callTimeout { // a long upload must not use up the time for finding the outcome
+				began = time.Now().Add(-callTimeout)
+			}
 			return d.settle(ctx, c.ID, began)
 		case errors.Is(err, commit.ErrNotLeader), errors.Is(err, errNoAnswer), errors.Is(err, errNoLeader):
 		case errors.Is(err, room.ErrFull) && !d.fullForGood(err, began): // another server may lead soon

@@ -93,7 +93,11 @@ func (d *database) dialFeed(ctx context.Context) (net.Conn, error) {
 		return nil, errNoAnswer
 	}
 	var last error = errNoAnswer
-	for i, source := range d.feedSources(ctx, def) {
+	sources := d.feedSources(ctx, def)
+	if i := slices.IndexFunc(sources, func(s feedSource) bool { return s.id == d.from && s.touches }); i > 0 && d.copying().Bytes > 0 {
+		sources[0], sources[i] = sources[i], sources[0] // another server has other files, so the copy would start over
+	}
+	for i, source := range sources {
 		m, ok := d.n.members.Topology().Member(source.id)
 		if !ok {
 			continue
@@ -168,7 +172,7 @@ func (d *database) reviewFeed(ctx context.Context, def *catalog.Database, source
 		case <-tick.C:
 		}
 		m, ok := d.n.members.Topology().Member(source)
-		if ok && m.Region == d.n.cfg.Region {
+		if ok && m.Region == d.n.cfg.Region || d.copying().Active {
 			continue
 		}
 		if all := d.feedSources(ctx, def); len(all) > 0 && all[0].id != source && all[0].touches {

@@ -9,6 +9,7 @@ import (
 
 	"graticule/catalog"
 	"graticule/queryapi"
+	"graticule/replication"
 	"graticule/replication/consensus"
 	"graticule/status"
 )
@@ -82,12 +83,16 @@ func writeJSON(w http.ResponseWriter, v any) {
 type clusterCopy struct {
 	group   *consensus.Group // nil on a secondary
 	applied uint64
+	copying replication.CopyProgress
 }
+
+// loaded reports whether the copy serves reads.
+func (c clusterCopy) loaded() bool { return c.applied > 0 && !c.copying.Active }
 
 // clusterCopy finds this server's copy of a database by its name or an alias.
 func (n *Node) clusterCopy(name string) (clusterCopy, bool) {
 	if strings.EqualFold(name, "system") {
-		return clusterCopy{n.system.Load(), n.catalog.Applied().Index}, true
+		return clusterCopy{group: n.system.Load(), applied: n.catalog.Applied().Index}, true
 	}
 	state, _ := n.catalog.State()
 	def := state.Find(name)
@@ -98,12 +103,15 @@ func (n *Node) clusterCopy(name string) (clusterCopy, bool) {
 	if d == nil {
 		return clusterCopy{}, false
 	}
-	return clusterCopy{d.group, d.store.Applied().Index}, true
+	return clusterCopy{d.group, d.store.Applied().Index, d.copying()}, true
 }
 
 // describeCopy gives the status of a copy; Neo4j has two names for its health.
 func (n *Node) describeCopy(c clusterCopy, health string) map[string]any {
-	out := map[string]any{"lastAppliedRaftIndex": c.applied, "memberId": n.id, "participatingInRaftGroup": c.group != nil, "core": c.group != nil, health: true}
+	out := map[string]any{"lastAppliedRaftIndex": c.applied, "memberId": n.id, "participatingInRaftGroup": c.group != nil, "core": c.group != nil, health: c.loaded()}
+	if c.copying.Active {
+		out["storeCopy"] = c.copying
+	}
 	if c.group != nil {
 		out["votingMembers"] = c.group.Voters()
 		if leader, ok := c.group.Leader(); ok {
@@ -133,7 +141,7 @@ func (n *Node) clusterEndpoint(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	leads := c.group != nil && c.group.IsLeader()
-	answer := map[string]bool{"writable": leads && n.room.Err() == nil, "read-only": !leads, "available": true}
+	answer := map[string]bool{"writable": leads && n.room.Err() == nil, "read-only": !leads && c.loaded(), "available": c.loaded()}
 	question := r.PathValue("question")
 	if question == "status" {
 		writeJSON(w, n.describeCopy(c, "isHealthy"))

@@ -128,6 +128,10 @@ var (
 	waitingDesc      = describe("transactions_waiting", "Transactions that wait for a lock of another one on this server.", "database")
 	inFlightDesc     = describe("commits_in_flight", "Commits that this leader has put into the log and that no majority has yet.", "database")
 	leaderSilentDesc = describe("leader_silence_seconds", "Time since this primary last heard from the leader of the database; 0 on the leader.", "database")
+	copyingDesc      = describe("store_copying", "1 while this replica loads its state from another server and serves no reads.", "database")
+	copyBytesDesc    = describe("store_copy_bytes", "Bytes that the store copy under way has received.", "database")
+	copySizeDesc     = describe("store_copy_size_bytes", "Size of the store copy under way; 0 when unknown.", "database")
+	copyRatioDesc    = describe("store_copy_ratio", "Share of the store copy under way that has arrived, from 0 to 1.", "database")
 	feedSecondsDesc  = describe("feed_lag_seconds", "How long the oldest of these entries has been known here.", "database", "secondary")
 )
 
@@ -181,6 +185,11 @@ func (s stateCollector) Collect(out chan<- prometheus.Metric) {
 	gauge(unopenedDesc, float64(unopened))
 	for _, d := range open {
 		gauge(appliedDesc, float64(d.store.Applied().Index), d.def.Name)
+		copying := d.copying()
+		gauge(copyingDesc, truth(copying.Active), d.def.Name)
+		gauge(copyBytesDesc, float64(copying.Bytes), d.def.Name)
+		gauge(copySizeDesc, float64(copying.TotalBytes), d.def.Name)
+		gauge(copyRatioDesc, float64(copying.Percent)/100, d.def.Name)
 		gauge(waitingDesc, float64(len(d.store.Waits())), d.def.Name)
 		if d.group != nil {
 			primary(d.def.Name, d.group)

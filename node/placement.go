@@ -238,12 +238,13 @@ func awayFirst(members, away []string) []string {
 const catchUpMax = 1000
 
 func (d *database) caughtUp(ctx context.Context, server string) bool {
+	applied := d.store.Applied().Index // what is committed during a round trip is no lag
 	var st map[string]copyStatus
 	if err := d.n.call(ctx, server, request{Op: "status"}, &st); err != nil {
 		return false
 	}
 	s, ok := st[d.def.ID]
-	return ok && s.Applied+catchUpMax >= d.store.Applied().Index
+	return ok && s.Applied+catchUpMax >= applied && d.group.Replicating(server, catchUpMax+d.store.Applied().Index-applied)
 }
 
 // finishDeallocating is a duty of the system leader: a server that all copies have

@@ -126,6 +126,8 @@ func (c *commander) copies(state *catalog.State, d *catalog.Database, st map[str
 			}
 		case cs.Halted:
 			message = "Replication is paused"
+		case cs.Copying.Active:
+			message = "Copied " + cs.Copying.String()
 		case d.Role(h) == "":
 			role = graph.String("unknown")
 		}

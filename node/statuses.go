@@ -4,6 +4,8 @@ import (
 	"context"
 	"maps"
 	"time"
+
+	"graticule/replication"
 )
 
 // copyStatus is what a server tells of one of its copies.
@@ -14,6 +16,8 @@ type copyStatus struct {
 	Lag     uint64 `json:"lag"`
 	Term    uint64 `json:"term"` // of a primary
 	Halted  bool   `json:"halted,omitempty"`
+
+	Copying replication.CopyProgress `json:"copying,omitzero"`
 
 	// Unopened says, beside the system database, which copies could not be opened, and why.
 	Unopened map[string]string `json:"unopened,omitempty"`
@@ -27,6 +31,11 @@ func (n *Node) localStatus() map[string]copyStatus {
 	out := maps.Clone(n.closing)
 	for id, d := range n.databases {
 		s := copyStatus{Status: "online", Applied: d.store.Applied().Index}
+		if s.Copying = d.copying(); s.Copying.Active {
+			s.Status = "store copying"
+		} else if s.Applied == 0 {
+			s.Status = "starting"
+		}
 		if state.ByID(id).Role(n.id) != d.role {
 			s.Status = "deallocating"
 		}

@@ -26,10 +26,15 @@ func (b *busy) storing(es []*raft.Log) (ended func()) {
 	for _, e := range es {
 		size += len(e.Data)
 	}
+	return b.writing(int64(size))
+}
+
+// writing notes that raft's main loop is about to write size bytes.
+func (b *busy) writing(size int64) (ended func()) {
 	if size < largeWrite {
 		return func() {}
 	}
-	until := time.Now().Add(time.Duration(size) * time.Second / writeSpeed)
+	until := time.Now().Add(time.Duration(float64(size) / writeSpeed * float64(time.Second)))
 	b.until.Store(&until)
 	return func() { b.until.Store(nil) }
 }

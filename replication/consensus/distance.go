@@ -33,6 +33,8 @@ func (f *farthest) see(rtt time.Duration, now time.Time) time.Duration {
 func (g *Group) retime(rtt time.Duration) {
 	rtt = max(rtt, g.cfg.RTT) // the lease stays, and must not be longer than the timeouts
 	g.elector.rtt.Store(int64(rtt))
+	g.reloading.Lock()
+	defer g.reloading.Unlock()
 	c, timeout := g.raft.ReloadableConfig(), heartbeatTimeout(rtt)
 	if c.ElectionTimeout == timeout {
 		return

@@ -4,7 +4,9 @@
 // Data flow: Propose -> raft (log fsynced on a quorum) -> fsm.ApplyBatch ->
 // StateMachine.Apply, one call per batch -> Pending.Wait. All groups of a server
 // keep their logs in one LogDB, so that their fsyncs coalesce. A snapshot is a
-// checkpoint of the state machine, streamed as an archive of its files.
+// checkpoint of the state machine, stored as an archive of its files. It travels on a
+// connection of its own and resumes (snapshot_send.go, snapshot_receive.go); the log is
+// bounded in entries and in bytes (compaction.go).
 //
 // Members talk in a format of their own (message.go, frame.go) over the connections
 // of a Network: wire asks and serves (wire.go, serve.go), entries go ahead of their
@@ -26,7 +28,7 @@
 // has applied already are skipped by index; a new leader is ready only after a
 // barrier of its own term was applied.
 //
-// Goroutines: raft's own; of each Group one leader watcher, one that waits for the
+// Goroutines: raft's own; of each Group one leader watcher, one compactor, one that waits for the
 // answers to proposals while there are any, one for each incoming connection, and one
 // for the answers of each pipeline; of a LogDB one for each write that is ahead of the
 // disk, which stays for the next.

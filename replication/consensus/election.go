@@ -207,6 +207,8 @@ func (g *Group) watchLeader() {
 // lookNow has raft compare the leader's silence with its timeout at once, which
 // it does when the timeout gets shorter.
 func (g *Group) lookNow() {
+	g.reloading.Lock()
+	defer g.reloading.Unlock()
 	c := g.raft.ReloadableConfig()
 	for _, c.HeartbeatTimeout = range []time.Duration{c.HeartbeatTimeout - 1, c.HeartbeatTimeout} {
 		if err := g.raft.ReloadConfig(c); err != nil {

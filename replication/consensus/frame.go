@@ -13,7 +13,8 @@ import (
 	"graticule/replication"
 )
 
-// wireVersion is the first byte of each connection.
+// wireVersion is the first byte of each connection. Released servers refuse any other, so it does not change: the
+// protocol grows by kinds of messages, which are sent only once the cluster's format level allows.
 const wireVersion = 1
 
 // Sizes of frames, in bytes.

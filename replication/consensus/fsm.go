@@ -14,6 +14,7 @@ import (
 
 	"graticule/internal/waiter"
 	"graticule/replication"
+	"graticule/replication/internal/transfer"
 )
 
 // fsm is raft's view of a state machine.
@@ -52,7 +53,7 @@ func (f *fsm) ApplyBatch(ls []*raft.Log) []any {
 	began := time.Now()
 	var results []replication.Result
 	err := f.g.cfg.Log.cfg.Room.Retry(f.ctx, func() (err error) { results, err = f.machine.Apply(entries); return err })
-	if err != nil && f.ctx.Err() != nil {
+	if err != nil && f.ctx.Err() != nil || errors.Is(err, replication.ErrStopped) {
 		f.stuck = err
 		return f.unapplied(out)
 	}
@@ -66,6 +67,7 @@ func (f *fsm) ApplyBatch(ls []*raft.Log) []any {
 	f.applied.Advance(last.Index)
 	f.resumed.saw(last.Term, last.Index)
 	f.g.followers.committed(last)
+	f.g.compactor.grow(ls)
 	for i := range out {
 		out[i] = results[i]
 	}
@@ -85,6 +87,9 @@ func (f *fsm) unapplied(out []any) []any {
 func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	if f.stuck != nil { // raft counts entries as applied that are not
+		return nil, f.stuck
+	}
 	dir := filepath.Join(f.dir, "checkpoint")
 	if err := os.RemoveAll(dir); err != nil {
 		return nil, fmt.Errorf("clear checkpoint: %w", err)
@@ -92,11 +97,21 @@ func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 	if _, err := f.machine.Checkpoint(dir); err != nil {
 		return nil, err
 	}
-	return &snapshot{dir: dir}, nil
+	return &snapshot{dir: dir, compactor: &f.g.compactor, covered: f.g.compactor.appended.Load()}, nil
 }
 
-// Restore replaces the machine's state by a snapshot.
-func (f *fsm) Restore(rc io.ReadCloser) error {
+// Restore replaces the machine's state by the snapshot being installed, whose files are staged already.
+func (f *fsm) Restore(io.ReadCloser) error {
+	meta := f.g.installer.ready.Load()
+	if meta == nil {
+		return raft.ErrRaftShutdown
+	}
+	f.g.compactor.snapshotSize.Store(meta.Size)
+	return f.restore(f.g.installer.staging(), meta)
+}
+
+// restoreArchive replaces the machine's state by a stored snapshot.
+func (f *fsm) restoreArchive(rc io.ReadCloser, meta *raft.SnapshotMeta) error {
 	defer rc.Close()
 	dir := filepath.Join(f.dir, "incoming")
 	if err := os.RemoveAll(dir); err != nil {
@@ -105,25 +120,51 @@ func (f *fsm) Restore(rc io.ReadCloser) error {
 	if err := replication.Unpack(rc, dir); err != nil {
 		return err
 	}
+	return f.restore(dir, meta)
+}
+
+func (f *fsm) restore(dir string, meta *raft.SnapshotMeta) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if err := f.machine.Restore(dir); err != nil {
+	if f.stuck != nil {
+		return f.stuck
+	}
+	if f.machine.Applied().Index < meta.Index { // a promoted secondary may be ahead, and must not go back
+		if err := f.machine.Restore(dir); err != nil {
+			return err
+		}
+	}
+	if err := f.log.discardBelow(meta); err != nil { // before Entries takes those for committed
 		return err
 	}
 	at := f.machine.Applied()
 	f.applied.Advance(at.Index)
-	f.resumed.saw(at.Term, at.Index)
-	return f.log.fit(at)
+	f.resumed.saw(max(at.Term, meta.Term), max(at.Index, meta.Index))
+	if at.Index > meta.Index {
+		return f.log.SetUint64([]byte(fedUpTo), at.Index)
+	}
+	return nil
 }
 
-type snapshot struct{ dir string }
+type snapshot struct {
+	dir       string
+	compactor *compactor
+	covered   int64 // bytes of log that it replaces
+}
 
 // Persist writes the checkpoint's files as one archive.
 func (s *snapshot) Persist(sink raft.SnapshotSink) error {
-	if err := replication.Pack(sink, s.dir); err != nil {
+	size, err := transfer.Size(s.dir)
+	if err == nil {
+		err = replication.Pack(sink, s.dir)
+	}
+	if err != nil {
 		return errors.Join(err, sink.Cancel())
 	}
-	return sink.Close()
+	if err := sink.Close(); err != nil {
+		return err
+	}
+	return s.compactor.snapshotted(size, s.covered)
 }
 
 // Release removes the checkpoint.

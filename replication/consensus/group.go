@@ -49,6 +49,12 @@ type Config struct {
 	// where nobody confirms.
 	Term func(ctx context.Context, server string) (uint64, error)
 
+	// Level returns the cluster's format level; nil means 1. Interrupted snapshots resume from level 2 on.
+	Level func() replication.FormatLevel
+	// LogBytes is by how much the log grows between two snapshots, and how much of it is kept behind one, unless a
+	// snapshot is larger; 0 means 256 MiB.
+	LogBytes int64
+
 	trailing uint64 // entries kept behind a snapshot; 0 means trailingLogs
 }
 
@@ -95,6 +101,10 @@ type Group struct {
 	closing       context.CancelFunc // ends waits of the state machine
 	confirmations confirmations
 	outcomes      outcomes
+	installer     installer
+	compactor     compactor
+	reloading     sync.Mutex // held while raft's settings are changed
+	resumedAt     uint64     // the index of the state that raft took for a snapshot at the start, or 0
 }
 
 // Open opens the group from what its log holds.
@@ -129,7 +139,17 @@ func Open(cfg Config) (*Group, error) {
 	if err := g.fsm.resumed.begin(log, cfg.Machine.Applied()); err != nil {
 		return nil, fmt.Errorf("resume raft group %s: %w", cfg.Group, err)
 	}
+	if known.state != nil {
+		g.resumedAt = known.state.Index
+	}
+	g.installer.g, g.installer.turn = g, make(chan struct{}, 1)
+	g.installer.joining.Store(cfg.Machine.Applied().Index == 0)
+	g.compactor.g, g.compactor.due = g, make(chan struct{}, 1)
+	if err := g.compactor.resume(snaps); err != nil {
+		return nil, fmt.Errorf("resume raft group %s: %w", cfg.Group, err)
+	}
 	g.wire = newWire(cfg.Network, cfg.Server, quiet)
+	g.wire.install, g.wire.level = g.installer.serve, cfg.Level
 	rc := raft.DefaultConfig()
 	rc.LocalID = raft.ServerID(cfg.Server)
 	rc.Logger = quiet
@@ -142,10 +162,13 @@ func Open(cfg Config) (*Group, error) {
 	rc.SnapshotThreshold, rc.TrailingLogs = snapshotThreshold, cfg.trailing
 	rc.NoSnapshotRestoreOnStart = true
 	g.elector = newElector(g.wire, cfg)
-	g.wire.admit = g.elector.admit
-	g.wire.amend = func(m raft.RPC, answer raft.RPCResponse) {
-		g.goBack(m, answer)
+	g.wire.admit = func(m raft.RPC) bool {
+		if q, ok := m.Command.(*raft.AppendEntriesRequest); ok {
+			log.skipCompacted(q)
+		}
+		return g.elector.admit(m)
 	}
+	g.wire.amend = g.goBack
 	member, err := raft.NewRaft(rc, g.fsm, observedLog{log, g}, log, known, guardedTransport{g.elector, log, &g.followers})
 	if err != nil {
 		g.elector.stop()
@@ -159,6 +182,7 @@ func Open(cfg Config) (*Group, error) {
 	g.wg.Add(2)
 	go g.watch()
 	go g.watchLeader()
+	g.wg.Go(func() { g.compactor.run(ctx) })
 	if g.Alone() { // there is no leader whose silence it would have to wait for
 		g.stand()
 	}

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"graticule/internal/idle"
 )
 
 const (
@@ -36,7 +38,7 @@ type link struct {
 
 	asked    atomic.Uint64 // questions
 	answered atomic.Uint64 // answers to them
-	sent     atomic.Uint64 // large messages that are on their way, which is a sign of life too
+	sent     atomic.Uint64 // chunks of large messages that are on their way, which is a sign of life too
 }
 
 // newLink makes a link that is closed when life ends.
@@ -90,12 +92,17 @@ func (l *link) lost(doing string, err error) error {
 // write sends a frame that was made in l.out.
 func (l *link) write(frame []byte) error {
 	l.asked.Add(1)
-	if _, err := l.conn.Write(frame); err != nil {
+	chunks := 0
+	progress := func() { // the first chunk may only have reached a buffer
+		if chunks++; chunks > 1 {
+			l.sent.Add(1)
+		}
+	}
+	if _, err := idle.Write(l.conn, frame, progress); err != nil {
 		return l.lost("send a raft message to", err)
 	}
 	if l.out = frame[:0]; cap(frame) > keptMax {
 		l.out = nil
-		l.sent.Add(1)
 	}
 	return nil
 }

@@ -133,7 +133,8 @@ type groupLog struct {
 
 	mu          sync.Mutex // what follows
 	first, last uint64
-	cut         bool // a suffix was removed, and what replaces it has not come yet
+	discarded   uint64 // the last index of a snapshot that the log does not lead up to
+	cut         bool   // a suffix was removed, and what replaces it has not come yet
 
 	recent recentLogs
 	ahead  aheadOfDisk
@@ -396,6 +397,7 @@ func (g *groupLog) DeleteRange(first, last uint64) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	switch {
+	case last < g.first: // discardBelow was faster
 	case first <= g.first && last >= g.last:
 		g.first, g.last = 0, 0
 	case first <= g.first:

@@ -101,3 +101,19 @@ func (g *Group) RemoveMember(server string) error {
 		return g.raft.RemoveServer(raft.ServerID(server), basis, changePatience)
 	})
 }
+
+// Demote takes a member's vote and leaves it a learner; only the leader can.
+func (g *Group) Demote(server string) error {
+	return g.change("demote member", func(basis uint64) raft.Future {
+		return g.raft.DemoteVoter(raft.ServerID(server), basis, changePatience)
+	})
+}
+
+// Replicating reports whether this leader streams entries to a member whose log lacks at most lag committed ones. One
+// that is still being sent a snapshot or old entries does not count, whatever its state machine has applied.
+func (g *Group) Replicating(server string, lag uint64) bool {
+	g.followers.mu.Lock()
+	defer g.followers.mu.Unlock()
+	p := g.followers.ways[raft.ServerID(server)]
+	return p != nil && p.known.Load() > 0 && p.known.Load()+lag >= g.raft.CommitIndex()
+}

@@ -18,6 +18,11 @@ const (
 	messageSnapshot   messageKind = 4 // the snapshot follows the frame
 	messageStand      messageKind = 5 // for election, at once
 	messageHeartbeats messageKind = 6 // of many groups, on connections of their own
+
+	// From format level 2 on.
+	messageSnapshotOffer messageKind = 7 // as messageSnapshot, but only what the receiver lacks follows, when it asks
+	messageInventory     messageKind = 8 // before the answer to an offer: blocks the receiver has; an empty one asks for the rest
+	messageKeepAlive     messageKind = 9 // before the answer to an offer: the receiver is working
 )
 
 // newQuestion gives an empty question of a kind, nil when there is no such kind.
@@ -29,7 +34,7 @@ func newQuestion(kind messageKind) any {
 		return new(raft.RequestVoteRequest)
 	case messagePreVote:
 		return new(raft.RequestPreVoteRequest)
-	case messageSnapshot:
+	case messageSnapshot, messageSnapshotOffer:
 		return new(raft.InstallSnapshotRequest)
 	case messageStand:
 		return new(raft.TimeoutNowRequest)

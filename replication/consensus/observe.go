@@ -72,6 +72,7 @@ func (l observedLog) StoreLog(e *raft.Log) error { return l.StoreLogs([]*raft.Lo
 // StoreLogs stores entries durably, all or none; those of a leader perhaps only after it has returned.
 func (l observedLog) StoreLogs(es []*raft.Log) error {
 	began := time.Now()
+	l.g.installer.appended()
 	if _, leads := l.g.LeaderReady(); leads && !l.g.Alone() {
 		return l.storeAhead(es, func() {
 			l.g.wrote(es)

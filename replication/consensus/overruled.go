@@ -21,7 +21,12 @@ const overruledFrom = "OverruledFrom"
 // what is applied here ends this process, for the state must begin anew.
 func (l observedLog) DeleteRange(first, last uint64) error {
 	begin, _ := l.FirstIndex()
-	if first == begin || first > l.g.cfg.Machine.Applied().Index {
+	if floor := l.compacted(); first <= begin {
+		l.mu.Lock()
+		l.discarded = max(l.discarded, floor) // the log may be empty afterwards
+		l.mu.Unlock()
+	}
+	if first <= begin || begin == 0 || first > l.g.cfg.Machine.Applied().Index {
 		if err := l.groupLog.DeleteRange(first, last); err != nil {
 			return err
 		}

@@ -55,8 +55,13 @@ func resume(f *fsm, log *groupLog, snaps raft.SnapshotStore) (*resumed, error) {
 		if err != nil {
 			return nil, fmt.Errorf("open snapshot: %w", err)
 		}
-		if err := f.Restore(r); err != nil {
+		if err := f.restoreArchive(r, newest); err != nil {
 			return nil, fmt.Errorf("restore the newest snapshot: %w", err)
+		}
+	}
+	for _, m := range metas {
+		if err := log.discardBelow(m); err != nil {
+			return nil, err
 		}
 	}
 	at := f.machine.Applied()
@@ -184,38 +189,4 @@ func (g *Group) Resumed() <-chan struct{} { return g.fsm.resumed.done }
 
 func stateMeta(at replication.Position, c raft.Configuration, index uint64) *raft.SnapshotMeta {
 	return &raft.SnapshotMeta{Version: raft.SnapshotVersionMax, ID: "state", Index: at.Index, Term: at.Term, Configuration: c, ConfigurationIndex: index}
-}
-
-// fit makes the log agree with a snapshot that replaced the state. Entries of a
-// leader that was deposed may stand where the snapshot ends; the library compares
-// the next entries with them, finds another term, and is sent the same snapshot
-// again without end (hashicorp/raft issue 697). With the snapshot's own term
-// there, it goes on and truncates what does not belong.
-func (g *groupLog) fit(at replication.Position) error {
-	var e raft.Log
-	switch err := g.GetLog(at.Index, &e); {
-	case errors.Is(err, raft.ErrLogNotFound):
-		return nil
-	case err != nil:
-		return err
-	case e.Term == at.Term:
-		return nil
-	}
-	last, err := g.LastIndex()
-	if err != nil {
-		return err
-	}
-	b := g.l.db.NewBatch()
-	if err := b.Set(g.key(at.Index), encodeLog(&raft.Log{Index: at.Index, Term: at.Term, Type: raft.LogNoop}), nil); err != nil {
-		return fmt.Errorf("fit the log to a snapshot: %w", err)
-	}
-	if err := g.commit(b); err != nil {
-		return err
-	}
-	g.recent.clear()
-	g.l.cfg.Logger.Warn("the log held entries of a deposed leader where a snapshot ends", "index", at.Index, "term", at.Term, "was", e.Term)
-	if last == at.Index { // raft keeps the term of its last entry in memory
-		g.l.cfg.OnFatal(errors.New("a snapshot replaced the last entry of the log; start again"))
-	}
-	return nil
 }

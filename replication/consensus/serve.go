@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"bufio"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"graticule/internal/idle"
 	"graticule/replication"
 )
 
@@ -36,7 +38,8 @@ func (w *wire) serve(c net.Conn) {
 
 // answer hands each message of a connection to raft and writes what it answers.
 func (w *wire) answer(c net.Conn) error {
-	in := bufio.NewReader(c)
+	source := &struct{ io.Reader }{c} // a connection may be idle, but not within a snapshot
+	in := bufio.NewReader(source)
 	version, err := in.ReadByte()
 	if err != nil {
 		return err
@@ -57,7 +60,11 @@ func (w *wire) answer(c net.Conn) error {
 		if m.Command, err = readQuestion(kind, b); err != nil {
 			return err
 		}
-		if q, ok := m.Command.(*raft.InstallSnapshotRequest); ok {
+		if q, ok := m.Command.(*raft.InstallSnapshotRequest); ok && w.install != nil {
+			conn := idle.Conn{Conn: c, Timeout: answerMax}
+			source.Reader = conn
+			return w.answerSnapshot(conn, in, kind, q)
+		} else if ok {
 			m.Reader = io.LimitReader(in, q.Size)
 		}
 		a, err := w.handle(m, answers)
@@ -71,6 +78,19 @@ func (w *wire) answer(c net.Conn) error {
 			return fmt.Errorf("answer a raft message: %w", err)
 		}
 	}
+}
+
+// answerSnapshot receives a snapshot, with which the connection ends.
+func (w *wire) answerSnapshot(c net.Conn, in io.Reader, kind messageKind, q *raft.InstallSnapshotRequest) error {
+	answer, failure := w.install(c, in, kind, q)
+	if failure != nil {
+		w.log.Error("failed to receive snapshot", "error", failure)
+	}
+	frame, err := appendAnswer(nil, kind, raft.RPCResponse{Response: answer, Error: failure})
+	if err == nil {
+		_, err = c.Write(frame)
+	}
+	return cmp.Or(err, io.EOF)
 }
 
 // handle has a message answered, by raft unless it is for many groups.

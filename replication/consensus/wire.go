@@ -3,21 +3,17 @@ package consensus
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"net"
 	"sync"
-	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
+
+	"graticule/replication"
 )
 
-const (
-	linksKept     = 3         // idle links to each member
-	snapshotPace  = 256 << 10 // bytes of a snapshot that may take as long as an answer
-	snapshotChunk = 256 << 10 // bytes of a snapshot that are sent at once
-)
+const linksKept = 3 // idle links to each member
 
 // wire is raft's transport between members (docs/format/raftwire.md). Addresses are
 // server ids.
@@ -34,6 +30,9 @@ type wire struct {
 	// reply answers messages in raft's place where they are not for one group. It is
 	// set as admit is.
 	reply func(message any) raft.RPCResponse
+	// install receives a snapshot in raft's place and returns the answer. It is set as admit is.
+	install func(c net.Conn, in io.Reader, kind messageKind, q *raft.InstallSnapshotRequest) (any, error)
+	level   func() replication.FormatLevel // of the cluster; nil means 1
 
 	life context.Context    // ends with halt
 	halt context.CancelFunc // has all questions fail at once, also those that wait for an answer
@@ -95,31 +94,6 @@ func (w *wire) AppendEntriesPipeline(_ raft.ServerID, to raft.ServerAddress) (ra
 		return nil, err
 	}
 	return newPipeline(l), nil
-}
-
-// InstallSnapshot sends a snapshot on a connection that ends with it.
-func (w *wire) InstallSnapshot(_ raft.ServerID, to raft.ServerAddress, q *raft.InstallSnapshotRequest, a *raft.InstallSnapshotResponse, data io.Reader) error {
-	l, err := w.link(to)
-	if err != nil {
-		return err
-	}
-	defer l.close()
-	_ = l.conn.SetDeadline(time.Now().Add(answerMax * time.Duration(max(1, q.Size/snapshotPace))))
-	frame, err := appendQuestion(l.out, messageSnapshot, q)
-	if err != nil {
-		return err
-	}
-	if _, err := l.conn.Write(frame); err != nil {
-		return fmt.Errorf("announce a snapshot to %s: %w", to, err)
-	}
-	if _, err := io.CopyBuffer(struct{ io.Writer }{l.conn}, data, make([]byte, snapshotChunk)); err != nil {
-		return fmt.Errorf("send a snapshot to %s: %w", to, err)
-	}
-	b, err := l.read(messageSnapshot)
-	if err != nil {
-		return err
-	}
-	return readAnswer(b, a)
 }
 
 // ask sends a question and waits for the answer, for answerMax at most.

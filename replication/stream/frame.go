@@ -19,6 +19,10 @@ const (
 	frameCheckpoint frameKind = 4 // an archive follows in frameBytes, ended by an empty one
 	frameBytes      frameKind = 5
 	frameAck        frameKind = 6 // subscriber: the index it has applied
+
+	// From format level 2 on.
+	frameInventory frameKind = 7 // subscriber, before its hello: blocks it has of an interrupted checkpoint
+	frameDelta     frameKind = 8 // as frameCheckpoint, without those blocks; the body is the checkpoint's size
 )
 
 // frameMax bounds the body of a frame.
@@ -36,6 +40,11 @@ func appendFrame(dst []byte, kind frameKind, body []byte) []byte {
 	crc := crc32.Update(crc32.ChecksumIEEE([]byte{byte(kind)}), crc32.IEEETable, body)
 	dst = binary.BigEndian.AppendUint32(dst, crc)
 	return append(append(dst, byte(kind)), body...)
+}
+
+func writeFrame(w io.Writer, kind frameKind, body []byte) error {
+	_, err := w.Write(appendFrame(nil, kind, body))
+	return err
 }
 
 func readFrame(r io.Reader) (frameKind, []byte, error) {

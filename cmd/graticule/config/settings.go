@@ -100,6 +100,7 @@ func settings() []setting {
 		{"server.cypher.parallel.worker_limit", "-1", "Most goroutines that work on heavy reads, all together; 0 means one for each processor, below 0 so many fewer, 1 that every read has but its own.", kind{valid: aNumber, read: workers}},
 		{"graticule.temporary_files.max", "10g", "Most space that temporary files of queries may take.", size(func(c *node.Config) *int64 { return &c.Memory.Spill })},
 		{"server.memory.pagecache.size", "0", "Block cache of the store; 0 means a modest one.", size(func(c *node.Config) *int64 { return &c.Memory.PageCache })},
+		{"db.cluster.raft.log.retained_size", "256m", "Raft log kept behind a snapshot, and written between two; a larger database uses its own size.", size(func(c *node.Config) *int64 { return &c.RaftLogBytes })},
 		{"server.disk.free.min", "128m", "Writes are refused while less than this is free on the volume of the data folder.", size(func(c *node.Config) *int64 { return &c.Disk.Low })},
 		{"server.disk.reserve", "32m", "Space kept in a file of the data folder, given back for what is under way when the volume is full.", size(func(c *node.Config) *int64 { return &c.Disk.Reserve })},
 		{"server.bolt.tls_level", "OPTIONAL", "With a certificate for Bolt: OPTIONAL takes plain connections too, REQUIRED none, DISABLED only those.", kind{valid: "One of [REQUIRED, OPTIONAL, DISABLED].", read: level}},

@@ -35,6 +35,7 @@ var places = []place{
 	{"transport", 1, 0},
 	{"transport/transporttest", 1, 1},
 
+	{"replication/internal", 1, 0},
 	{"replication/backup", 2, 0},
 	{"replication/consensus", 2, 0},
 	{"replication/stream", 2, 0},

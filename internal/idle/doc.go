@@ -1,0 +1,3 @@
+// Package idle provides timeouts that measure silence instead of total time, so that a transfer of any size succeeds
+// while bytes keep moving. It starts no goroutines.
+package idle

@@ -1,0 +1,2 @@
+// Package failures decides when a replication error that is retried deserves a warning.
+package failures
