@@ -75,6 +75,9 @@ type Config struct {
 	OpenMetrics   bool
 	MetricsListen string
 
+	// AcceptedSecret is a second secret that other servers may hold, during a rotation.
+	AcceptedSecret string
+
 	Secret   string      // the cluster's shared secret, from which its certificates are derived
 	BoltTLS  TLSFiles    // for Bolt; none means plain
 	TLSOnly  bool        // refuse plain Bolt

@@ -13,11 +13,7 @@ func (n *Node) readIdentity() (transport.Identity, error) {
 	if f := n.cfg.Identity; f.Certificate != "" {
 		return transport.LoadIdentity(f.Certificate, f.Key, f.CA)
 	}
-	secret := n.cfg.Secret
-	if secret == "" {
-		secret = defaultSecret
-	}
-	return transport.NewIdentity(n.path("certificates"), secret, n.id)
+	return transport.NewKeyring(n.path("certificates"), n.id, n.keys.Keys())
 }
 
 // renewIdentity reads it again, for new connections. After an error the last one stays.

@@ -30,6 +30,7 @@ import (
 	"graticule/internal/durable"
 	"graticule/internal/room"
 	"graticule/internal/spill"
+	"graticule/node/internal/clusterkey"
 	"graticule/node/internal/peerauth"
 	"graticule/queryapi"
 	"graticule/region"
@@ -37,10 +38,6 @@ import (
 	"graticule/telemetry"
 	"graticule/transport"
 )
-
-// defaultSecret joins servers that were given none; it keeps strangers' traffic
-// apart by accident only, which a warning says.
-const defaultSecret = "graticule"
 
 const (
 	shutdownGrace  = 5 * time.Second
@@ -77,6 +74,7 @@ type Node struct {
 	givenUp        sync.Map      // ids of databases whose files here may be replaced when they cannot be opened
 
 	network    *transport.Endpoint
+	keys       *clusterkey.Ring // nil with certificates from files
 	members    *region.Directory
 	logs       *consensus.LogDB
 	heartbeats *consensus.Heartbeats
@@ -152,6 +150,7 @@ func (n *Node) Run(ctx context.Context) error {
 		{"join the gossip", func() (func(), error) { return n.openGossip(group, work) }},                         // finds the others
 		{"answer the other servers", n.answerServers},                                                            // who know of this one by the gossip, and ask for all of the above
 		{"join or found the system database", func() (func(), error) { return n.openSystem(gctx, group, work) }}, // needs the others
+		{"settle the cluster keys", func() (func(), error) { return nil, n.settleKeys(gctx) }},                   // asks the cluster it has joined
 		{"hold the copies placed here", func() (func(), error) { return n.openDatabases(gctx, group, work) }},    // needs the catalog
 		{"pace the garbage collector", n.openPace},                                                               // for the traffic to come
 		{"listen for Bolt", func() (func(), error) { return n.openBolt(group) }},                                 // last: clients come when all is there
@@ -272,8 +271,8 @@ func newUUID() string {
 }
 
 func (n *Node) openNetwork(group *errgroup.Group, work context.Context) (func(), error) {
-	if n.cfg.Identity.Certificate == "" && n.cfg.Secret == "" && len(n.cfg.Seeds) > 0 {
-		n.log.Warn("no cluster secret is set: any server that can reach the cluster port can join; set server.cluster.secret on every server")
+	if err := n.openKeys(); err != nil {
+		return nil, err
 	}
 	written := n.cfg.Identity.written()
 	identity, err := n.readIdentity()
@@ -295,6 +294,7 @@ func (n *Node) openNetwork(group *errgroup.Group, work context.Context) (func(),
 // answerServers lets the other servers ask. Until then they are refused, and ask again.
 func (n *Node) answerServers() (func(), error) {
 	n.heartbeats = consensus.NewHeartbeats(groupNetwork{n, heartbeatsGroup}, n.id, n.member, n.log)
+	n.attachKeys()
 	n.servePeers()
 	return func() { n.heartbeats.Close() }, nil
 }

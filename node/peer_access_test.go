@@ -21,7 +21,9 @@ import (
 
 // joinerOperations are all that a server may call before it is enabled. Every other operation, present or future, must
 // refuse it. Add one only if it neither carries graph data nor changes state.
-var joinerOperations = []string{"agree", "release", "found", "votes", "status", "members", "leader", "led", "leads"}
+var joinerOperations = []string{
+	"built-in-key", "agree", "release", "found", "votes", "status", "members", "leader", "led", "leads",
+}
 
 // testPeer speaks the protocol between servers to one server of a test.
 type testPeer struct {

@@ -38,6 +38,7 @@ func (n *Node) peerOperations() peerOps {
 	ops.handle("release", peerauth.Joiners, bootstrapStep(n.releasePledge))
 	ops.handle("found", peerauth.Joiners, bootstrapStep(n.acceptFounding))
 	ops.handle("votes", peerauth.Joiners, n.opVotes)
+	ops.handle("built-in-key", peerauth.Joiners, n.opAcceptsBuiltInKey)
 	ops.handle("change", peerauth.Joiners, n.opChange) // narrowed by the command
 	ops.handle("join-system", peerauth.Members, n.opJoinSystem)
 

@@ -29,6 +29,7 @@ const (
 // secret derive the same one, to the byte.
 type authority struct {
 	seed []byte
+	name string // by which a dialer says that it holds the key
 	key  ed25519.PrivateKey
 	cert *x509.Certificate
 }
@@ -36,15 +37,32 @@ type authority struct {
 // deriveAuthority stretches the secret, since certificates seen on the network
 // would otherwise let a guess at a weak secret be checked cheaply.
 func deriveAuthority(secret string) (*authority, error) {
+	seed, err := SecretSeed(secret)
+	if err != nil {
+		return nil, err
+	}
+	return newAuthority(seed)
+}
+
+// SecretSeed returns the Key.Seed that NewIdentity derives from a secret.
+func SecretSeed(secret string) ([]byte, error) {
 	seed, err := scrypt.Key([]byte(secret), []byte("graticule cluster authority 1"), 1<<14, 8, 1, 32)
 	if err != nil {
 		return nil, fmt.Errorf("derive the cluster's authority: %w", err)
+	}
+	return seed, nil
+}
+
+func newAuthority(seed []byte) (*authority, error) {
+	name, err := keyName(seed)
+	if err != nil {
+		return nil, err
 	}
 	var k [ed25519.SeedSize]byte
 	if err := deriveKey(k[:], seed, "authority"); err != nil {
 		return nil, err
 	}
-	a := &authority{seed: seed, key: ed25519.NewKeyFromSeed(k[:])}
+	a := &authority{seed: seed, name: name, key: ed25519.NewKeyFromSeed(k[:])}
 	tmpl := &x509.Certificate{
 		SerialNumber:          big.NewInt(1),
 		Subject:               pkix.Name{CommonName: "Graticule cluster authority"},

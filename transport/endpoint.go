@@ -77,8 +77,8 @@ func Listen(cfg Config) (*Endpoint, error) {
 		VerifySourceAddress: func(net.Addr) bool { ok, _ := e.attempts.allow(); return !ok },
 	}
 	e.Renew(cfg.Identity)
-	current := &tls.Config{GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) {
-		return e.identity.Load().config("", protoShared, protoDedicated), nil
+	current := &tls.Config{GetConfigForClient: func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
+		return e.identity.Load().listenerConfig(hello)
 	}}
 	e.listener, err = e.transport.Listen(current, e.quicConfig())
 	if err != nil {

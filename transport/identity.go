@@ -23,6 +23,9 @@ type Identity struct {
 	leaf  tls.Certificate
 	roots *x509.CertPool
 	reset [32]byte // key of stateless resets; stable over restarts
+
+	keyNames string    // sent as the TLS server name; see Key
+	keys     []heldKey // nil unless made by NewKeyring
 }
 
 // NewIdentity gives the identity of a server in the cluster that shares secret.
@@ -54,7 +57,7 @@ func NewIdentity(dir, secret, server string) (Identity, error) {
 	if err != nil {
 		return Identity{}, err
 	}
-	id := Identity{leaf: leaf, roots: x509.NewCertPool()}
+	id := Identity{leaf: leaf, roots: x509.NewCertPool(), keyNames: a.name}
 	id.roots.AddCert(a.cert)
 	return id, deriveKey(id.reset[:], a.seed, "stateless reset of "+server)
 }

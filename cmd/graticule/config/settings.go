@@ -60,6 +60,7 @@ func settings() []setting {
 		{"server.cluster.listen_address", ":6000", "Where the QUIC endpoint between servers listens (UDP).", text(func(c *node.Config) *string { return &c.Cluster.Listen })},
 		{"server.cluster.advertised_address", ":6000", "Cluster address told to other servers.", text(func(c *node.Config) *string { return &c.Cluster.Advertised })},
 		{"server.cluster.secret", "", "Shared secret of the cluster; its certificates are derived from it.", text(func(c *node.Config) *string { return &c.Secret })},
+		{"server.cluster.accepted_secret", "", "A second secret that other servers may hold, while the secret is rotated.", text(func(c *node.Config) *string { return &c.AcceptedSecret })},
 		{"server.cluster.system_database_mode", "PRIMARY", "Accepted for compatibility; the founding servers hold the system primaries.", kind{valid: aText, read: ignore}},
 		{"server.cluster.max_format_level", "0", "Keeps the cluster at or below this format level, so that an upgrade can be rolled back; 0 means no limit.", integer(func(c *node.Config) *int { return &c.MaxFormatLevel })},
 		{discoveryListen, ":5000", "Replaces server.cluster.listen_address when dbms.cluster.discovery.endpoints names discovery ports.", kind{valid: aText}},

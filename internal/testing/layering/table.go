@@ -50,6 +50,9 @@ var places = []place{
 	{"queryapi", 5, 0},
 	{"node/guard", 6, 0},
 	{"node/internal/peerauth", 6, 0},
+	{"node/internal/clusterkey", 6, 0},
+	{"node/internal/redact", 6, 0},
+	{"node/internal/seedsource", 6, 0},
 	{"node", 6, 1},
 
 	{"cmd", 7, 0},
@@ -92,7 +95,7 @@ var owners = map[string][]string{
 	"github.com/prometheus":            {"node"},
 	"github.com/blevesearch":           {"graphstore/fulltext"},
 	"github.com/coder/websocket":       {"bolt"},
-	"golang.org/x/crypto/argon2":       {"catalog"},
+	"golang.org/x/crypto/argon2":       {"catalog", "node/internal/clusterkey"},
 	"github.com/spf13/cobra":           {"cmd"},
 	"github.com/neo4j/neo4j-go-driver": {"cmd", "e2e", "internal/testing/difftest", "internal/testing/cases"}, // programs that are clients
 	"github.com/dlclark/regexp2":       {"cypher/fn"},                                                         // the expressions of Java
