@@ -132,14 +132,54 @@ func (g *grants) mayCall(p *exec.Procedure) error {
 	}
 	boosted := g.set.On("execute_boosted", "PROCEDURE", p.Name)
 	switch {
-	case p.Admin && (boosted || g.set.DBMS("execute_admin") || placesCopies(p.Name) && g.set.DBMS("server_management")):
+	case p.Admin && !g.deniesAdminProcedure(p.Name) && (boosted || g.set.DBMS("execute_admin") || placesCopies(p.Name) && g.set.DBMS("server_management")):
 		return nil
 	case p.Admin:
 		return forbidden("Executing admin procedure '%s' permission has not been granted for %s.", p.Name, g.whoami())
-	case boosted, g.set.On("execute", "PROCEDURE", p.Name):
+	case g.set.Executes("PROCEDURE", p.Name):
 		return nil
 	}
 	return forbidden("Executing procedure is not allowed for %s.", g.whoami())
+}
+
+// deniesAdminProcedure reports whether a DENY covers an admin procedure, or the command that it stands for.
+func (g *grants) deniesAdminProcedure(name string) bool {
+	s := g.set
+	return s.DeniesOn("execute", "PROCEDURE", name) || s.DeniesOn("execute_boosted", "PROCEDURE", name) ||
+		s.Denies("execute_admin") || placesCopies(name) && s.Denies("server_management") ||
+		strings.HasSuffix(name, ".recreateDatabase") && (s.Denies("create_database") || s.Denies("drop_database"))
+}
+
+// MayExecute implements exec.FunctionGuard.
+func (t *host) MayExecute(function string) error {
+	if t.grants.set.Executes("FUNCTION", function) {
+		return nil
+	}
+	return forbidden("Executing user defined function '%s' is not allowed for %s.", function, t.grants.whoami())
+}
+
+// mayMonitor refuses the status and metrics of a database to those who may neither access it nor list the servers.
+func (g *grants) mayMonitor(database string) error {
+	if d := g.state.Find(database); d != nil && !g.set.DBMS("show_server") {
+		return g.enter(d)
+	}
+	return nil
+}
+
+// mayBackUp refuses a backup to those who do not manage servers, or are denied some of what it holds.
+func (g *grants) mayBackUp(database string) error {
+	if d := g.state.Find(database); d != nil && g.set.Hides(d.Name, d.ID == g.home) {
+		return forbidden("A backup of database '%s' holds data that is denied to %s.", d.Name, g.whoami())
+	}
+	return g.dbms("server_management")
+}
+
+// mayReadTraces refuses traces, which tell of all users' statements on all databases.
+func (g *grants) mayReadTraces() error {
+	if g.set.SeesAllTransactions() {
+		return nil
+	}
+	return forbidden("Traces need SHOW TRANSACTION (*) ON DATABASE *, which is not allowed for %s.", g.whoami())
 }
 
 // mayLoad tells why LOAD CSV is refused; nil when it is not.
@@ -257,6 +297,10 @@ func (a *administration) permitted(cmd ast.Command) error {
 		return all("create_database")
 	case *ast.AlterDatabase:
 		switch {
+		case cmd.Access != "" && g.set.Denies("set_database_access"):
+			return all("set_database_access")
+		case cmd.Language != 0 && g.set.Denies("set_database_default_language"):
+			return all("set_database_default_language")
 		case cmd.Topology != nil || len(cmd.Options) > 0:
 			return all("alter_database")
 		case cmd.Access != "" && cmd.Language != 0:
@@ -286,6 +330,9 @@ func (a *administration) permitted(cmd ast.Command) error {
 		}
 		return all("create_user")
 	case *ast.AlterUser:
+		if (cmd.Password != nil || cmd.ChangeRequired != nil) && g.set.Denies("set_passwords") { // also within SET AUTH
+			return all("set_passwords")
+		}
 		return all(userActions(&cmd.UserChange)...)
 	case *ast.DropUser:
 		return all("drop_user")

@@ -11,6 +11,7 @@ import (
 	"graticule/cypher/ast"
 	"graticule/cypher/notice"
 	"graticule/graph"
+	"graticule/node/internal/seedsource"
 	"graticule/status"
 )
 
@@ -79,8 +80,13 @@ func (a *administration) fetchSeed(d *catalog.Database, uri string) error {
 		d.ID, d.Incarnation, d.Seeder = old.ID, old.Incarnation, old.Seeder
 		return nil
 	}
+	g := a.t.grants
+	limits := seedsource.Limits{Confined: !g.set.DBMS("server_management"), Denied: g.set.DeniedNetworks()}
+	if limits.Confined && g.set.DeniesAllLoads() {
+		return g.mayLoad()
+	}
 	a.step.seeded = d
-	return a.t.n.fetchSeed(a.ctx, a.state, d, uri)
+	return a.t.n.fetchSeed(a.ctx, a.state, d, uri, limits)
 }
 
 // databaseOptions gives the URI of the seed that the options name, "" when they

@@ -240,6 +240,10 @@ func (a *administration) privilegesOf(cmd *ast.GrantPrivilege) ([]privilege.Priv
 		if d != nil {
 			name = strings.ToLower(d.Name)
 		}
+		if name == systemGroup && cmd.Verb == "DENY" && (cmd.Action == "access" || cmd.Action == "database_actions") {
+			return nil, status.New(status.UnsupportedOperation, "51N26",
+				"Access to the system database cannot be denied. Deny DBMS privileges, or suspend the user.")
+		}
 		graphs = append(graphs, name)
 	}
 	resources, segments := cmd.Resources, cmd.Segments

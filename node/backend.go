@@ -406,7 +406,7 @@ func (t *tx) execute(p *cypher.Prepared, params *graph.Map, now time.Time) (*cyp
 	text, shown := withoutPassword(p, params)
 	t.current.Store(&statement{id: t.n.queries.Add(1), text: text, params: shown, began: time.Now()})
 	env := cypher.Env{
-		Environment: exec.Environment{Params: params, Statement: now.UTC(), Transaction: t.began.UTC(), DatabaseID: t.def.ID, Database: t.def.Name, Server: t, Host: (*host)(t), Imports: exec.Imports{Refused: t.grants.mayLoad(), Dir: t.n.cfg.ImportDir, Blocked: t.n.cfg.BlockedNets}, Account: &t.memory, Disk: &t.n.disk, Workers: &t.n.workers},
+		Environment: exec.Environment{Params: params, Statement: now.UTC(), Transaction: t.began.UTC(), DatabaseID: t.def.ID, Database: t.def.Name, Server: t, Host: (*host)(t), Imports: exec.Imports{Refused: t.grants.mayLoad(), Denied: t.grants.set.DeniedNetworks(), Dir: t.n.cfg.ImportDir, Blocked: t.n.cfg.BlockedNets}, Account: &t.memory, Disk: &t.n.disk, Workers: &t.n.workers},
 		Commands:    &commander{t}, ReadOnly: t.cfg.Read, Named: t.named,
 	}
 	if t.store != nil {

@@ -20,16 +20,6 @@ const backupWait = time.Minute
 // with everything that was committed before. With `?stale=true` it does not ask a
 // leader: for databases that have none any more.
 func (n *Node) serveBackup(w http.ResponseWriter, r *http.Request) {
-	if user, _, _ := r.BasicAuth(); !n.cfg.NoAuth {
-		g, err := n.grantsOf(user)
-		if err == nil {
-			err = g.dbms("server_management")
-		}
-		if err != nil {
-			http.Error(w, err.Error(), http.StatusForbidden)
-			return
-		}
-	}
 	state, _ := n.catalog.State()
 	def := state.Find(r.PathValue("database"))
 	if def == nil {

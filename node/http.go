@@ -14,51 +14,34 @@ import (
 	"graticule/status"
 )
 
-// httpHandler serves discovery, health, metrics, traces, queries and the console.
-func (n *Node) httpHandler() http.Handler {
-	mux := http.NewServeMux()
-	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Vary", "Accept")
-		if strings.Contains(r.Header.Get("Accept"), "text/html") { // a browser; drivers and load balancers ask for JSON or for anything
-			queryapi.Console(w, r)
-			return
-		}
-		host := "http://" + n.cfg.HTTP.Advertised
-		writeJSON(w, map[string]string{
-			"bolt_routing": "neo4j://" + n.cfg.Bolt.Advertised, "bolt_direct": "bolt://" + n.cfg.Bolt.Advertised, "query": host + "/db/{databaseName}/query/v2", "transaction": host + "/db/{databaseName}/tx", "dbms/cluster": host + "/dbms/cluster",
-			"db/cluster": host + "/db/{databaseName}/cluster", "neo4j_version": Neo4jVersion, "neo4j_edition": "enterprise",
-		})
+// serveDiscovery gives browsers the console, and other clients the addresses of this server.
+func (n *Node) serveDiscovery(w http.ResponseWriter, r *http.Request) {
+	w.Header().Set("Vary", "Accept")
+	if strings.Contains(r.Header.Get("Accept"), "text/html") { // a browser; drivers and load balancers ask for JSON or for anything
+		queryapi.Console(w, r)
+		return
+	}
+	host := "http://" + n.cfg.HTTP.Advertised
+	writeJSON(w, map[string]string{
+		"bolt_routing": "neo4j://" + n.cfg.Bolt.Advertised, "bolt_direct": "bolt://" + n.cfg.Bolt.Advertised, "query": host + "/db/{databaseName}/query/v2", "transaction": host + "/db/{databaseName}/tx", "dbms/cluster": host + "/dbms/cluster",
+		"db/cluster": host + "/db/{databaseName}/cluster", "neo4j_version": Neo4jVersion, "neo4j_edition": "enterprise",
 	})
-	mux.HandleFunc("GET /ready", func(w http.ResponseWriter, _ *http.Request) {
-		if !n.ready.Load() {
-			http.Error(w, "not ready", http.StatusServiceUnavailable)
-			return
-		}
-		if s, _ := n.catalog.State(); n.dropped.Load() || slices.Contains(s.DroppedServers, n.id) {
-			http.Error(w, "dropped from the cluster", http.StatusServiceUnavailable)
-			return
-		}
-		fmt.Fprintln(w, "ready")
-	})
-	mux.Handle("GET /db/{database}/cluster/{question}", n.whenReady(n.statusDoor(http.HandlerFunc(n.clusterEndpoint))))
-	mux.Handle("GET /db/{database}/backup", n.whenReady(n.query.LoggedIn(http.HandlerFunc(n.serveBackup))))
-	mux.Handle("GET /dbms/cluster/status", n.whenReady(n.statusDoor(http.HandlerFunc(n.allCopies))))
-	mux.Handle("/db/{database}/query/v2", n.whenReady(n.query))
-	mux.Handle("/db/{database}/query/v2/", n.whenReady(n.query))
-	mux.Handle("/db/{database}/tx", n.whenReady(n.query))
-	mux.Handle("/db/{database}/tx/", n.whenReady(n.query))
-	mux.Handle("GET /metrics", n.whenReady(n.query.LoggedIn(n.metrics.handler(n))))
-	mux.Handle("GET /traces", n.whenReady(n.query.LoggedIn(http.HandlerFunc(n.listTraces))))
-	mux.Handle("GET /traces/{id}", n.whenReady(n.query.LoggedIn(http.HandlerFunc(n.showTrace))))
-	return onlyHosts(n.cfg.hostsAllowed(), sharedWith(n.cfg.originAllowed(), mux))
 }
 
-// statusDoor asks for a login before h, unless load balancers may ask without.
-func (n *Node) statusDoor(h http.Handler) http.Handler {
-	if n.cfg.OpenStatus {
-		return h
+// serveLive answers as long as the process serves HTTP: a restart does not help a server that waits for a quorum.
+func serveLive(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "live") }
+
+// serveReady tells whether the server takes clients.
+func (n *Node) serveReady(w http.ResponseWriter, _ *http.Request) {
+	if !n.ready.Load() {
+		http.Error(w, "not ready", http.StatusServiceUnavailable)
+		return
 	}
-	return n.query.LoggedIn(h)
+	if s, _ := n.catalog.State(); n.dropped.Load() || slices.Contains(s.DroppedServers, n.id) {
+		http.Error(w, "dropped from the cluster", http.StatusServiceUnavailable)
+		return
+	}
+	fmt.Fprintln(w, "ready")
 }
 
 // whenReady answers for the time before the server has all that h needs, and after.
@@ -122,11 +105,11 @@ func (n *Node) describeCopy(c clusterCopy, health string) map[string]any {
 }
 
 // allCopies answers with the status of every copy that this server has.
-func (n *Node) allCopies(w http.ResponseWriter, _ *http.Request) {
+func (n *Node) allCopies(w http.ResponseWriter, r *http.Request) {
 	state, _ := n.catalog.State()
 	out := []any{}
 	for _, d := range append(state.Sorted(), &catalog.Database{ID: systemGroup, Name: systemGroup}) {
-		if c, ok := n.clusterCopy(d.Name); ok {
+		if c, ok := n.clusterCopy(d.Name); ok && mayMonitor(r, d.Name) {
 			out = append(out, map[string]any{"databaseName": d.Name, "databaseUuid": d.ID, "databaseStatus": n.describeCopy(c, "healthy")})
 		}
 	}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
-	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"graticule/replication/consensus"
 	"graticule/replication/stream"
@@ -94,7 +93,7 @@ func (t *tx) ran(began time.Time) {
 func (m *metrics) handler(n *Node) http.Handler {
 	r := prometheus.NewRegistry()
 	r.MustRegister(m.statements, m.commits, m.refusals, m.reruns, m.failures, m.logins, m.syncs, m.backups, stateCollector{n}, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
-	return promhttp.HandlerFor(r, promhttp.HandlerOpts{MaxRequestsInFlight: 4})
+	return metricsByPrivilege(r)
 }
 
 // stateCollector gathers the state of the server and of its copies.

@@ -2,12 +2,12 @@ package node
 
 import (
 	"context"
-	"regexp"
 	"time"
 
 	"graticule/bolt"
 	"graticule/cypher/fn"
 	"graticule/graph"
+	"graticule/node/internal/redact"
 )
 
 // QueryLog says which statements of clients are logged. The zero value logs none.
@@ -109,7 +109,7 @@ func (r *loggedResult) end(err error) {
 
 func (r *loggedResult) log(event string, more ...any) {
 	s := r.session
-	text, secret := withoutSecrets(r.text)
+	text, secret := redact.Statement(r.text)
 	about := []any{"database", r.database, "client", s.info.Client}
 	if name := s.name.Load(); name != nil {
 		about = append(about, "user", *name)
@@ -147,26 +147,12 @@ func (r *loggedResult) Close(ctx context.Context) error {
 	return err
 }
 
-var (
-	speaksOfSecrets = regexp.MustCompile(`(?i)password|credential|secret`)
-	quoted          = regexp.MustCompile(`(?s)'(?:[^'\\]|\\.)*(?:'|$)|"(?:[^"\\]|\\.)*(?:"|$)`)
-)
-
-// withoutSecrets hides all texts of a statement that may hold a password, as do its
-// parameters then.
-func withoutSecrets(text string) (shown string, secret bool) {
-	if !speaksOfSecrets.MatchString(text) {
-		return text, false
-	}
-	return quoted.ReplaceAllString(text, "'******'"), true
-}
-
 func shown(m *graph.Map) string {
 	v := graph.MapOf(m)
 	if v.Size() > 64*loggedMax {
 		return fn.Literal(v) // its size
 	}
-	return cut(fn.ToText(v))
+	return cut(fn.ToText(graph.MapOf(redact.Map(m))))
 }
 
 func cut(text string) string {

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -16,6 +15,7 @@ import (
 
 	"graticule/catalog"
 	"graticule/graphstore"
+	"graticule/node/internal/seedsource"
 	"graticule/replication/backup"
 	"graticule/replication/consensus"
 	"graticule/status"
@@ -29,13 +29,14 @@ type seed struct {
 	URI         string `json:"uri,omitempty"`
 	Copy        string `json:"copy,omitempty"` // in place of URI: id of a database whose copy there is the seed
 	Incarnation uint64 `json:"incarnation"`    // of the new database
+	seedsource.Limits
 }
 
 func (n *Node) seedPath(database string) string { return n.path("databases", database, "seed") }
 
 // fetchSeed has the first founder that can reach a seed fetch it, and notes it in d.
-func (n *Node) fetchSeed(ctx context.Context, s *catalog.State, d *catalog.Database, uri string) error {
-	payload, err := json.Marshal(seed{URI: uri, Incarnation: d.Incarnation})
+func (n *Node) fetchSeed(ctx context.Context, s *catalog.State, d *catalog.Database, uri string, limits seedsource.Limits) error {
+	payload, err := json.Marshal(seed{URI: uri, Incarnation: d.Incarnation, Limits: limits})
 	if err != nil {
 		return err
 	}
@@ -95,7 +96,13 @@ func (n *Node) stageSeed(ctx context.Context, database string, payload []byte) e
 	if s.Copy != "" {
 		err = n.copySeed(s.Copy, dir)
 	} else {
-		err = readSeed(ctx, s.URI, dir)
+		from := seedsource.Opener{
+			Limits: s.Limits, ImportDir: n.cfg.ImportDir, Blocklist: n.cfg.BlockedNets, IdleTimeout: seedsource.IdleTimeout,
+		}
+		if err = readSeed(ctx, from, s.URI, dir); err != nil && s.Confined {
+			n.log.Warn("a seed cannot be read", "error", err)
+			err = seedsource.ErrConfined
+		}
 	}
 	if err == nil {
 		err = graphstore.Found(dir, s.Incarnation)
@@ -119,8 +126,8 @@ func (n *Node) copySeed(database, dir string) error {
 	return err
 }
 
-func readSeed(ctx context.Context, uri, dir string) error {
-	r, err := openSeed(ctx, uri)
+func readSeed(ctx context.Context, from seedsource.Opener, uri, dir string) error {
+	r, err := openSeed(ctx, from, uri)
 	if err != nil {
 		return err
 	}
@@ -131,28 +138,16 @@ func readSeed(ctx context.Context, uri, dir string) error {
 	return err
 }
 
-func openSeed(ctx context.Context, uri string) (io.ReadCloser, error) {
+func openSeed(ctx context.Context, from seedsource.Opener, uri string) (io.ReadCloser, error) {
 	u, err := url.Parse(uri)
 	if err != nil {
 		return nil, errors.New("its URI cannot be read")
 	}
 	switch u.Scheme {
 	case "file":
-		return os.Open(u.Path)
+		return from.File(u.Path)
 	case "http", "https":
-		q, err := http.NewRequestWithContext(ctx, http.MethodGet, uri, nil)
-		if err != nil {
-			return nil, err
-		}
-		a, err := http.DefaultClient.Do(q)
-		if err != nil {
-			return nil, err
-		}
-		if a.StatusCode != http.StatusOK {
-			a.Body.Close()
-			return nil, fmt.Errorf("the server there answers %s", a.Status)
-		}
-		return a.Body, nil
+		return from.HTTP(ctx, u)
 	}
 	return nil, fmt.Errorf("a seed is read from file:///path, http:// or https://, not from '%s:'", u.Scheme)
 }

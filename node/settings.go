@@ -18,14 +18,14 @@ func (n *Node) settingProcedures() []*exec.Procedure {
 		exec.Declare("DBMS", "dbms.clientConfig() :: "+configColumns, "The settings that clients look at.", func(*exec.ProcedureContext, []graph.Value) ([][]graph.Value, error) {
 			return n.clientConfig(), nil
 		}).OnSystem(),
-		exec.Declare("DBMS", "dbms.listConfig(searchString =  :: STRING) :: "+configColumns, "The settings of this server whose names hold the text.", func(_ *exec.ProcedureContext, a []graph.Value) ([][]graph.Value, error) {
+		exec.Declare("DBMS", "dbms.listConfig(searchString =  :: STRING) :: "+configColumns, "The settings of this server whose names hold the text.", func(c *exec.ProcedureContext, a []graph.Value) ([][]graph.Value, error) {
 			search := ""
 			if a[0].Kind() == graph.KindString {
 				search = strings.ToLower(a[0].AsString())
 			}
 			var rows [][]graph.Value
 			for _, x := range n.now().Settings {
-				if strings.Contains(strings.ToLower(x.Name), search) {
+				if strings.Contains(strings.ToLower(x.Name), search) && !c.Server.(*tx).grants.set.DeniesOn("show_setting", "SETTING", x.Name) {
 					rows = append(rows, configRow(x))
 				}
 			}

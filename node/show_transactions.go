@@ -11,6 +11,7 @@ import (
 	"graticule/cypher"
 	"graticule/cypher/ast"
 	"graticule/graph"
+	"graticule/node/internal/redact"
 )
 
 // statement is what a transaction runs, or ran last.
@@ -84,12 +85,13 @@ func (c *commander) transactions(wanted []string) [][]graph.Value {
 		if context.Cause(x.ctx) != nil {
 			state = "Terminated"
 		}
-		metadata := graph.MapOf(x.cfg.Metadata)
+		metadata := graph.MapOf(redact.Map(x.cfg.Metadata))
 		queryID, text, params, queryBegan, queryElapsed, queryState := "", "", graph.MapOf(nil), "", graph.Null, ""
 		if q := x.current.Load(); q != nil {
-			queryID, text, queryBegan, queryElapsed, queryState = x.queryID(), q.text, timeText(q.began), duration(time.Since(q.began)), "running"
-			if q.params != nil {
-				params = graph.MapOf(q.params)
+			redacted, secret := redact.Statement(q.text)
+			queryID, text, queryBegan, queryElapsed, queryState = x.queryID(), redacted, timeText(q.began), duration(time.Since(q.began)), "running"
+			if q.params != nil && !secret {
+				params = graph.MapOf(redact.Map(q.params))
 			}
 			if ended := q.ended.Load(); ended != 0 {
 				queryElapsed = duration(time.Unix(0, ended).Sub(q.began))

@@ -8,7 +8,6 @@ import (
 	"net"
 	"net/http"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -38,12 +37,10 @@ func (n *Node) openTraces() (func(), error) {
 	}, nil
 }
 
-// traced gives the code of a failure for its span, and the first line of what the
-// client is told: the next ones show the statement.
+// traced gives the code of a failure for its span. The message stays out: it may quote data or a password.
 func traced(err error) (code, text string) {
-	e := failureOf(err)
-	text, _, _ = strings.Cut(e.Message, "\n")
-	return e.Code, text
+	code = failureOf(err).Code
+	return code, code
 }
 
 // trace begins the trace of a client's transaction, or goes on with the client's own.

@@ -41,7 +41,7 @@ func (c *compiler) call(e *ast.Call) eval {
 	if name == "rand" || name == "randomuuid" {
 		c.serial = true
 	}
-	f := c.functions[name]
+	f := c.function(name)
 	if f == nil {
 		c.fail(e, "UnknownFunction", "Unknown function '%s'", e.Name.Value)
 	}

@@ -11,7 +11,7 @@ import (
 // callVector compiles a call of a function whose arguments are known.
 func (c *compiler) callVector(e *ast.Call) vector {
 	name := lowerName(e)
-	f := c.functions[name]
+	f := c.function(name)
 	switch {
 	case f == nil, fn.Aggregates[name], len(e.Args) == 0, len(e.Args) < f.Min, f.Max >= 0 && len(e.Args) > f.Max:
 		return nil

@@ -26,6 +26,8 @@ type Plan struct {
 	Alone   bool     // it has CALL … IN TRANSACTIONS: it runs outside any transaction of the client
 	Manages bool     // it calls a procedure of mode DBMS
 	prepare func(text string) (*Plan, error)
+
+	userFunctions []string // that it calls
 }
 
 // Library is what queries may call.
@@ -60,6 +62,7 @@ func Compile(s *ast.Statement, lib Library) (p *Plan, err error) {
 		p.Params = append(p.Params, name)
 	}
 	slices.Sort(p.Params)
+	p.userFunctions = c.userFunctions
 	return p, nil
 }
 
@@ -123,6 +126,9 @@ const resultBytes = 64 << 10
 
 // Start begins a run. Nothing happens before the first Fetch.
 func (p *Plan) Start(ctx context.Context, env Environment) (*Result, error) {
+	if err := p.checkFunctions(env.Host); err != nil {
+		return nil, err
+	}
 	r := newRun(ctx, &env)
 	r.width, r.writes, r.serial = p.width, p.Writes, p.serial
 	r.context.Version, r.prepare = p.version, p.prepare

@@ -164,7 +164,10 @@ func openCSV(ctx context.Context, from Imports, address string) (io.ReadCloser, 
 		}
 		return file, nil
 	case "http", "https":
-		resp, err := fetch(ctx, from.Blocked, address)
+		resp, err := fetch(ctx, from, address)
+		if denied := status.As(err); denied != nil {
+			return nil, denied
+		}
 		var blocked blockedError
 		if errors.As(err, &blocked) {
 			return nil, fail("%v", blocked)

@@ -6,8 +6,10 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
-	"slices"
 	"syscall"
+
+	"graticule/internal/netblock"
+	"graticule/status"
 )
 
 // A blockedError says that an address may not be fetched from.
@@ -22,14 +24,17 @@ func (e blockedError) Error() string {
 // that for each redirect anew: neither a name that resolves to another address
 // the second time nor a redirect leads inside. No proxy is used, since one
 // would hide the address.
-func fetch(ctx context.Context, blocked []netip.Prefix, address string) (*http.Response, error) {
+func fetch(ctx context.Context, from Imports, address string) (*http.Response, error) {
 	dialer := net.Dialer{Timeout: csvTimeout, Control: func(_, address string, _ syscall.RawConn) error {
 		to, err := netip.ParseAddrPort(address)
 		if err != nil {
 			return err
 		}
 		ip := to.Addr().Unmap().WithZone("")
-		if slices.ContainsFunc(blocked, func(p netip.Prefix) bool { return p.Contains(ip) }) {
+		if netblock.Contains(from.Denied, ip) {
+			return status.New(status.Forbidden, "42NFF", "LOAD on the address %s is denied to this user.", ip)
+		}
+		if netblock.Contains(from.Blocked, ip) {
 			return blockedError{ip}
 		}
 		return nil

@@ -51,6 +51,7 @@ type Host interface {
 type Imports struct {
 	Dir     string         // the only folder that file URLs reach; "" turns them off
 	Blocked []netip.Prefix // networks that http(s) URLs must not reach
+	Denied  []netip.Prefix // networks that this user is denied
 	Refused error          // why this user may load nothing; nil: they may
 }
 

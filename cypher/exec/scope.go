@@ -101,6 +101,8 @@ type compiler struct {
 	repeatable bool
 	fed        bool           // the clauses at hand begin with many rows (NEXT), not with one
 	projected  map[string]int // texts of expressions a projection has computed, with their slots; for its ORDER BY and WHERE
+
+	userFunctions []string // called so far
 }
 
 type failure struct{ err *status.Error }

@@ -1,0 +1,2 @@
+// Package netblock matches the target of an outgoing connection against blocked networks.
+package netblock
