@@ -396,7 +396,7 @@ func (n *Node) openMetrics(group *errgroup.Group) (func(), error) {
 	}
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", n.metrics.handler(n))
-	return n.serveHTTP(group, n.cfg.MetricsListen, nil, onlyHosts(n.cfg.hostsAllowed(), mux))
+	return n.serveHTTP(group, n.cfg.MetricsListen, nil, mux) // under any host name: scrapers use those of their own discovery
 }
 
 // serveHTTP serves h, over TLS if there is a configuration for that.
