@@ -8,6 +8,9 @@
 // validation, so a changeset that passes stays valid. The mutex is never held
 // while waiting for the quorum.
 //
+// A transaction that keeps losing validation takes a Reservation: commits that
+// would invalidate it wait, for a bounded time, until it has run again.
+//
 // An outcome that is not known (the leader was lost while an entry was on its
 // way) is never reported as it is: Resolve asks the next leader, behind a
 // barrier of its own term, whether the entry is in the log; one that is not is

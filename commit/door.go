@@ -38,6 +38,9 @@ type Door struct {
 	window   *graphstore.Window // write footprints of this term
 	inFlight map[graphstore.CommitID]struct{}
 	fenced   map[graphstore.CommitID]struct{}
+
+	queue        queue
+	lastProposal chan struct{} // closed when the newest proposal has its outcome
 }
 
 // NewDoor makes the door of a database whose log is group and whose state is
@@ -58,6 +61,9 @@ type Applied struct {
 // ErrOutcomeUnknown means Resolve must find out. A span that ctx carries gets
 // tx.validate and raft.propose as parts; the log entry carries the latter.
 func (d *Door) Commit(ctx context.Context, c *graphstore.Commit) (Applied, error) {
+	if err := c.Decodable(); err != nil {
+		return Applied{}, err
+	}
 	p, err := d.admit(ctx, c)
 	if err != nil {
 		return Applied{}, err
@@ -73,13 +79,14 @@ type proposal struct {
 	pending *consensus.Pending
 	slot    *graphstore.Slot
 	span    telemetry.Span
+	done    chan struct{}
 }
 
 func (d *Door) admit(ctx context.Context, c *graphstore.Commit) (p proposal, err error) {
 	_, validate := d.traces.Start(ctx, "tx.validate")
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	err = d.checkLocked(c)
+	err = d.checkLocked(ctx, c)
 	validate.End(err)
 	if err != nil {
 		return p, err
@@ -90,11 +97,17 @@ func (d *Door) admit(ctx context.Context, c *graphstore.Commit) (p proposal, err
 	p.pending = d.group.Propose(env.Append(nil))
 	d.inFlight[c.ID] = struct{}{}
 	p.slot = d.window.Add(c)
+	p.done = make(chan struct{})
+	d.lastProposal = p.done
+	d.queue.remove(func(t *ticket) bool { return t.claimedBy(c) })
 	return p, nil
 }
 
-func (d *Door) checkLocked(c *graphstore.Commit) error {
+func (d *Door) checkLocked(ctx context.Context, c *graphstore.Commit) error {
 	if err := d.enterTermLocked(); err != nil {
+		return err
+	}
+	if err := d.holdLocked(ctx, c); err != nil { // first: it releases the mutex
 		return err
 	}
 	if _, fenced := d.fenced[c.ID]; fenced {
@@ -117,6 +130,7 @@ func (d *Door) enterTermLocked() error {
 	}
 	if term != d.term || d.window == nil {
 		d.term = term
+		d.queue.remove(func(*ticket) bool { return true })
 		d.window = graphstore.NewWindow(d.store.Changed())
 		d.inFlight = map[graphstore.CommitID]struct{}{}
 		d.fenced = map[graphstore.CommitID]struct{}{}
@@ -132,6 +146,7 @@ func (d *Door) await(ctx context.Context, c *graphstore.Commit, p proposal) (App
 		p.slot.Applied(index)
 	}
 	d.mu.Unlock()
+	close(p.done)
 	switch {
 	case errors.Is(err, consensus.ErrNotLeader):
 		return Applied{}, ErrNotLeader
