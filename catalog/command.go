@@ -33,6 +33,8 @@ var (
 	ErrChanged = errors.New("the catalog has changed in the meantime")
 	// ErrBadCommand means bytes that are no command of a known kind.
 	ErrBadCommand = errors.New("bytes are not a known catalog command")
+	// errUndecodable is the ErrBadCommand that must not be skipped: another version may decode the bytes.
+	errUndecodable = fmt.Errorf("%w: cannot decode", ErrBadCommand)
 )
 
 // Command is one change of the catalog. Of the fields above the line exactly one
@@ -119,7 +121,7 @@ func decodeCommand(payload []byte) (c Command, err error) {
 	case strings.Contains(err.Error(), "unknown field"):
 		return c, fmt.Errorf("catalog command: %v: %w", err, replication.ErrNewer)
 	}
-	return c, fmt.Errorf("%w: %v", ErrBadCommand, err)
+	return c, fmt.Errorf("%w: %v", errUndecodable, err)
 }
 
 // IsZero tells whether the command does nothing.

@@ -131,7 +131,7 @@ func (m *Machine) Apply(entries []replication.Entry) ([]replication.Result, erro
 		case env.Kind != replication.KindMark:
 			err = fmt.Errorf("entry of kind %d: %w", env.Kind, replication.ErrNewer)
 		}
-		if errors.Is(err, replication.ErrNewer) {
+		if errors.Is(err, replication.ErrNewer) || errors.Is(err, replication.ErrBadEnvelope) || errors.Is(err, errUndecodable) {
 			return nil, fmt.Errorf("entry %d: %w", e.Index, err)
 		}
 		results[i].Err = err

@@ -18,6 +18,7 @@ import (
 	"graticule/graph"
 	"graticule/graphstore"
 	"graticule/internal/room"
+	"graticule/node/internal/contention"
 	"graticule/replication"
 	"graticule/routing"
 	"graticule/status"
@@ -203,6 +204,11 @@ type tx struct {
 	fresh    bool   // the snapshot had all that was committed before
 	led      bool   // this server believed to lead when the snapshot was made
 	term     uint64 // in which it did; 0 when it was not ready to
+
+	attemptBegan time.Time            // when its snapshot was taken
+	contender    contention.Contender // its conflicts and its reservation
+	identity     contention.Identity  // of an explicit one, by which its retry is recognised
+	innerRetries contention.Retries   // its inner transactions that met a conflict
 }
 
 // begin starts a transaction: bookmarks first, then the snapshot. It ends with ctx.
@@ -358,6 +364,7 @@ func (t *tx) snapshotIn(ctx context.Context, noWait bool) error {
 		return err
 	}
 	var err error
+	t.attemptBegan = time.Now()
 	t.store, err = t.copy.store.Begin(ctx, t.storeConfig(noWait))
 	return err
 }
@@ -368,6 +375,7 @@ func (t *tx) storeConfig(noWait bool) graphstore.TxConfig {
 		ids = &t.history.ids
 	}
 	cfg := graphstore.TxConfig{Write: t.write, IDs: ids, LockTimeout: t.n.now().LockTimeout, NoWait: noWait, Transaction: t.number}
+	cfg.Overtake = t.contender.Reserved()
 	if t.watched() {
 		cfg.Waits = func() func(error) { _, w := t.n.waits(t.ctx, forLock); return w.End }
 	}
@@ -423,6 +431,7 @@ func (t *tx) end() {
 		return
 	}
 	t.ended = true
+	t.endContention()
 	t.endStrictRead()
 	if t.open != nil {
 		t.open.Close()
@@ -512,12 +521,13 @@ func (t *tx) commitIn(ctx context.Context) error {
 	if c == nil { // it has only read, whatever it might have written
 		return t.confirm()
 	}
-	c.Token = t.token()
+	c.Token = t.commitToken()
+	t.contender.Claim(c)
 	t.commits.Store(true)
 	defer t.commits.Store(false)
 	_, w := t.n.waits(ctx, forCommit)
 	ctx, span := t.n.traces.Start(ctx, "tx.commit")
-	applied, err := t.copy.commitTx(ctx, c)
+	applied, err := t.commitInTurn(ctx, c)
 	span.End(err)
 	w.End(nil)
 	if t.position = applied.Position; err == nil && t.led {

@@ -10,12 +10,10 @@ import (
 	"net"
 	"time"
 
-	"graticule/catalog"
 	"graticule/commit"
 	"graticule/graphstore"
 	"graticule/internal/idle"
-	"graticule/internal/room"
-	"graticule/node/internal/peerauth"
+	"graticule/node/internal/peererr"
 	"graticule/replication/consensus"
 	"graticule/replication/stream"
 	"graticule/transport"
@@ -44,35 +42,9 @@ type request struct {
 }
 
 type reply struct {
-	Error string          `json:"error,omitempty"` // a name of wireErrors, or a text
+	Error string          `json:"error,omitempty"`
+	Code  string          `json:"code,omitempty"` // of the error; see peererr
 	Value json.RawMessage `json:"value,omitempty"`
-}
-
-// wireErrors are the errors that keep their identity between servers. An error that
-// is several of them arrives as the first: the door's own come before those of the
-// group behind it, which the sender of a commit does not know.
-var wireErrors = []error{
-	commit.ErrNotLeader, commit.ErrFenced, commit.ErrOutcomeUnknown, consensus.ErrNotLeader, consensus.ErrOutcomeUnknown, graphstore.ErrConflict, graphstore.ErrBaseTooOld,
-	graphstore.ErrStaleTerm, room.ErrFull, catalog.ErrDatabaseExists, catalog.ErrDatabaseNotFound, catalog.ErrUserExists, catalog.ErrUserNotFound, catalog.ErrServerNotFound,
-	catalog.ErrServerDropped, catalog.ErrChanged, peerauth.ErrNotEnabled,
-}
-
-func encodeError(err error) string {
-	for _, e := range wireErrors {
-		if errors.Is(err, e) {
-			return e.Error()
-		}
-	}
-	return err.Error()
-}
-
-func decodeError(text string) error {
-	for _, e := range wireErrors {
-		if e.Error() == text {
-			return e
-		}
-	}
-	return errors.New(text)
 }
 
 // call asks another server and decodes its answer into out.
@@ -101,7 +73,7 @@ func (n *Node) callLong(ctx context.Context, server string, req request, out any
 		return fmt.Errorf("%w: %v", errNoAnswer, err)
 	}
 	if r.Error != "" {
-		return decodeError(r.Error)
+		return peererr.Decode(r.Code, r.Error)
 	}
 	return json.Unmarshal(r.Value, out)
 }
@@ -148,7 +120,7 @@ func (n *Node) serveCall(ctx context.Context, _ []byte, c transport.Conn) {
 	if err := json.Unmarshal(b, &req); err != nil {
 		r.Error = "the question cannot be read"
 	} else if v, err := n.answer(ctx, req); err != nil {
-		r.Error = encodeError(err)
+		r.Code, r.Error = peererr.Encode(err, n.formatLevel())
 	} else if r.Value, err = json.Marshal(v); err != nil {
 		r.Error = err.Error()
 	}
@@ -265,7 +237,7 @@ func (n *Node) leadingTerm(database string) uint64 {
 // In a later one its sender may have been told that it never came to be: a leader
 // that was frozen, deposed and elected again finds such commits in its buffers.
 func (n *Node) commitFor(ctx context.Context, database string, term uint64, b []byte) []byte {
-	fail := func(err error) []byte { return append([]byte{1}, encodeError(err)...) }
+	fail := func(err error) []byte { return peererr.EncodeRefusal(err, n.formatLevel()) }
 	d := n.open(database)
 	if d == nil || d.door == nil || term == 0 || term != n.leadingTerm(database) {
 		return fail(commit.ErrNotLeader)
@@ -298,7 +270,7 @@ func (n *Node) commitAt(ctx context.Context, leader, database string, c *graphst
 		return out, errors.Join(commit.ErrOutcomeUnknown, err)
 	}
 	if answer[0] != 0 {
-		return out, decodeError(string(answer[1:]))
+		return out, peererr.DecodeRefusal(answer)
 	}
 	return out, json.NewDecoder(bytes.NewReader(answer[1:])).Decode(&out)
 }

@@ -20,6 +20,7 @@ import (
 	"graticule/graphstore"
 	"graticule/internal/durable"
 	"graticule/internal/room"
+	"graticule/node/internal/contention"
 	"graticule/replication"
 	"graticule/replication/consensus"
 	"graticule/replication/stream"
@@ -44,9 +45,10 @@ type database struct {
 	stop  context.CancelFunc
 	wg    sync.WaitGroup
 
-	origin    [16]byte // of this server's commits: its id
-	contended lane     // auto-commit statements that met a conflict
-	writers   writers  // while this server leads
+	origin    [16]byte           // of this server's commits: its id
+	contended lane               // auto-commit statements that met a conflict
+	retries   contention.Retries // explicit transactions that failed with one
+	writers   writers            // while this server leads
 	marked    atomic.Pointer[mark]
 	confirmed atomic.Pointer[time.Time] // the copy has had all that was committed then
 	learned   atomic.Pointer[learnedLeader]
@@ -113,6 +115,7 @@ func (n *Node) openDatabases(ctx context.Context, group *errgroup.Group, work co
 				return nil
 			case <-changed:
 			case <-again:
+			case <-n.quarantined:
 			}
 			s, changed = n.catalog.State()
 			soon = n.reconcile(placing, s)
@@ -144,14 +147,17 @@ func (n *Node) openDatabase(ctx context.Context, def catalog.Database) (*databas
 		return nil, fmt.Errorf("make database folder: %w", err)
 	}
 	cfg := graphstore.Config{Dir: n.path("databases", def.ID, "store"), Incarnation: def.Incarnation, Room: n.room, Buffer: n.storeBuffer(), Logger: n.log}
+	cfg.Strict, cfg.OnStopped = true, func(cause error) { n.quarantine(def, cause) }
 	overruled, err := n.setAside(def.ID, cfg.Dir)
 	if err != nil {
 		return nil, err
 	}
 	store, err := graphstore.Open(cfg)
 	damaged := overruled || errors.Is(err, graphstore.ErrDamaged)
-	if _, given := n.givenUp.LoadAndDelete(def.ID); given && err != nil {
+	if stopped, given := n.givenUp.LoadAndDelete(def.ID); given && err != nil {
 		damaged = true
+	} else if cause, ok := stopped.(error); ok {
+		damaged, err = true, errors.Join(cause, store.Close())
 	}
 	if damaged && err != nil { // the log and its snapshots, or the primaries, have all of it
 		kept := cfg.Dir + ".damaged"

@@ -54,6 +54,7 @@ func (t *tx) run(text string, params *graph.Map) (*txResult, error) {
 		return nil, err
 	}
 	t.read.expectsWrite = p.Writes() && !p.Explain() && !p.Batches()
+	t.recall(text, params)
 	if err := t.snapshot(false); err != nil {
 		return nil, err
 	}

@@ -2,9 +2,11 @@ package node
 
 import (
 	"context"
+	"time"
 
 	"graticule/cypher/exec"
 	"graticule/graphstore"
+	"graticule/node/internal/contention"
 	"graticule/replication"
 )
 
@@ -14,6 +16,9 @@ type innerTx struct {
 	t     *tx
 	store *graphstore.Tx
 	id    string
+
+	began     time.Time
+	contender contention.Contender
 }
 
 // host is a transaction as the statements that run in it see it.
@@ -43,11 +48,21 @@ func (t *host) Begin(ctx context.Context) (exec.InnerTransaction, error) {
 	if t.history.ids.source != nil { // explicit: what is committed in it stays, so it cannot run again
 		t.history.lose()
 	}
-	store, err := t.copy.store.Begin(ctx, graphstore.TxConfig{Write: true, IDs: t.copy.ids, LockTimeout: t.n.now().LockTimeout, Transaction: t.number})
+	t.innerMu.Lock()
+	t.contender.Release() // it would delay its own inner transactions
+	t.innerMu.Unlock()
+	contender, _ := t.innerRetries.Recall(contention.Identity{})
+	if contender.Starving() {
+		contender.Reserve(ctx, reservations{t.copy})
+	}
+	store, err := t.copy.store.Begin(ctx, graphstore.TxConfig{
+		Write: true, IDs: t.copy.ids, LockTimeout: t.n.now().LockTimeout, Transaction: t.number, Overtake: contender.Reserved(),
+	})
 	if err != nil {
+		contender.Release()
 		return nil, err
 	}
-	return &innerTx{t: (*tx)(t), store: store, id: t.n.txs.name(t.def.Name)}, nil
+	return &innerTx{t: (*tx)(t), store: store, id: t.n.txs.name(t.def.Name), began: time.Now(), contender: contender}, nil
 }
 
 // Renew begins the statement's own transaction anew, for the clauses after its
@@ -77,7 +92,7 @@ func (i *innerTx) ID() string { return i.id }
 
 // Commit sends the writes to the leader.
 func (i *innerTx) Commit(ctx context.Context) error {
-	defer i.store.Close()
+	defer i.Rollback()
 	c, err := i.store.Prepare()
 	if err != nil {
 		return failureOf(err)
@@ -85,7 +100,12 @@ func (i *innerTx) Commit(ctx context.Context) error {
 	if c == nil {
 		return nil
 	}
-	applied, err := i.t.copy.commitTx(context.WithoutCancel(ctx), c)
+	i.contender.Claim(c)
+	applied, err := i.t.commitInTurn(context.WithoutCancel(ctx), c)
+	if retryable(err) {
+		i.contender.Lost(contention.AttemptOf(i.store, i.began))
+		i.t.innerRetries.Remember(contention.Identity{}, &i.contender)
+	}
 	if err != nil {
 		return failureOf(err)
 	}
@@ -97,7 +117,10 @@ func (i *innerTx) Commit(ctx context.Context) error {
 func (i *innerTx) Failure(err error) error { return failureOf(err) }
 
 // Rollback gives the writes up.
-func (i *innerTx) Rollback() { i.store.Close() }
+func (i *innerTx) Rollback() {
+	i.contender.Release()
+	i.store.Close()
+}
 
 // reached notes how far the statement's bookmark must go; batches may commit at once.
 func (t *tx) reached(p replication.Position) {

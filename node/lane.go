@@ -11,6 +11,7 @@ import (
 	"graticule/cypher"
 	"graticule/graph"
 	"graticule/graphstore"
+	"graticule/replication"
 	"graticule/telemetry"
 )
 
@@ -19,6 +20,8 @@ const (
 	laneBatch   = 256 // statements that commit together
 	attemptsMax = 200 // runs of a batch whose commit meets a newer one
 	runsHere    = 2   // of them at a server that does not lead, before the leader is asked
+
+	lockRerunsMax = 3 // runs that keep the locks of the one before
 )
 
 // lane takes the auto-commit statements of one database whose first attempt met
@@ -144,9 +147,9 @@ func (l *lane) next() []*job {
 }
 
 // alone tells whether a statement cannot share its commit: it is known by a
-// token of its own, or changes the schema.
+// token of its own, changes the schema, or needs a reservation.
 func (j *job) alone() bool {
-	return j.t.token() != "" || j.prepared.Kind() == cypher.Schema || j.prepared.Kind() == cypher.Admin
+	return j.t.token() != "" || j.t.contender.Bulk() || j.prepared.Kind() == cypher.Schema || j.prepared.Kind() == cypher.Admin
 }
 
 // carry runs a batch until it is committed. When one of its statements fails,
@@ -162,7 +165,14 @@ func (l *lane) carry(batch []*job) {
 		together = commitTogether
 	}
 	for attempt := 1; ; attempt++ {
+		first := batch[0].t
 		err := together(batch)
+		// A bulk transaction stays on this server and keeps its reservation. Any other gives it up, for the batch may
+		// be split or forwarded.
+		stays := retryable(err) && first.contender.Bulk() && first.n.formatLevel() >= replication.Level2
+		if !stays || len(batch) > 1 {
+			first.contender.Release()
+		}
 		switch {
 		case err == nil:
 			finish(batch...)
@@ -174,7 +184,7 @@ func (l *lane) carry(batch []*job) {
 			finish(batch...)
 			return
 		case retryable(err) && attempt < attemptsMax:
-			if attempt >= runsHere {
+			if attempt >= runsHere && !stays {
 				batch = forwardAll(batch)
 			}
 			if batch = running(batch); len(batch) == 0 {
@@ -269,10 +279,31 @@ func commitTogether(batch []*job) error {
 	first.read.shared = slices.ContainsFunc(batch, func(j *job) bool { return j.t.takenForLeader() })
 	waits, release := untilOneEnds(batch)
 	defer release()
+	first.reserveIfStarving(waits)
 	if err := first.snapshotIn(waits, false); err != nil {
 		return err
 	}
-	defer first.store.Close()
+	defer func() { first.store.Close() }()
+	for reruns := 0; ; reruns++ {
+		err := attemptTogether(batch)
+		if !retryable(err) {
+			return err
+		}
+		a := first.attempt()
+		a.Statements = len(batch)
+		if a.Bulk() || !first.store.Stale() || errors.Is(err, graphstore.ErrDeadlock) || reruns == lockRerunsMax {
+			first.contender.Lost(a)
+			return err
+		}
+		if first.store, err = first.store.Again(first.storeConfig(false)); err != nil { // with the locks it waited for
+			return err
+		}
+	}
+}
+
+// attemptTogether is one attempt of commitTogether, in the transaction of the first statement.
+func attemptTogether(batch []*job) error {
+	first := batch[0].t
 	defer func() {
 		for _, j := range batch {
 			if j.cursor != nil {

@@ -13,6 +13,9 @@ import (
 
 // formatLevel returns the cluster's format level as far as this server knows it.
 func (n *Node) formatLevel() replication.FormatLevel {
+	if n.catalog == nil { // not open yet
+		return replication.Level1
+	}
 	state, _ := n.catalog.State()
 	return state.Level()
 }

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"errors"
 	"net/http"
 	"runtime"
 	"sync"
@@ -9,6 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
+	"graticule/commit"
 	"graticule/replication/consensus"
 	"graticule/replication/stream"
 )
@@ -25,6 +27,8 @@ type metrics struct {
 	logins     prometheus.Counter
 	syncs      prometheus.Histogram
 	backups    *prometheus.GaugeVec
+	checked    *prometheus.GaugeVec
+	checkedAt  *prometheus.GaugeVec
 }
 
 // buckets are the upper bounds, in seconds, of what waits for disks and other regions.
@@ -55,6 +59,12 @@ func newMetrics() metrics {
 		syncs: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name: "graticule_log_sync_seconds", Help: "Time to write entries of the raft logs to the disk and sync it.", Buckets: append([]float64{.0001, .0002}, buckets...),
 		}),
+		checked: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+			Name: "graticule_consistency_check_replicas", Help: "Replicas by their status in the last consistency check that this server ran.",
+		}, []string{"database", "status"}),
+		checkedAt: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+			Name: "graticule_consistency_check_timestamp_seconds", Help: "When that check ended.",
+		}, []string{"database"}),
 		backups: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "graticule_backup_timestamp_seconds", Help: "When this server has last given a whole backup of the database, since it was started.",
 		}, []string{"database"}),
@@ -65,6 +75,9 @@ func newMetrics() metrics {
 func (m *metrics) committing(database string) func(*error) {
 	began := time.Now()
 	return func(err *error) {
+		if errors.Is(*err, commit.ErrReserved) { // it is sent again
+			return
+		}
 		if *err != nil {
 			m.refusals.WithLabelValues(database, failureOf(*err).Code).Inc()
 			return
@@ -81,6 +94,8 @@ func (m *metrics) forget(database string) {
 	m.commits.DeletePartialMatch(of)
 	m.refusals.DeletePartialMatch(of)
 	m.reruns.DeletePartialMatch(of)
+	m.checked.DeletePartialMatch(of)
+	m.checkedAt.DeletePartialMatch(of)
 	m.backups.DeletePartialMatch(of)
 }
 
@@ -92,7 +107,7 @@ func (t *tx) ran(began time.Time) {
 // handler serves the figures in the formats of Prometheus.
 func (m *metrics) handler(n *Node) http.Handler {
 	r := prometheus.NewRegistry()
-	r.MustRegister(m.statements, m.commits, m.refusals, m.reruns, m.failures, m.logins, m.syncs, m.backups, stateCollector{n}, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	r.MustRegister(m.statements, m.commits, m.refusals, m.reruns, m.failures, m.logins, m.syncs, m.backups, m.checked, m.checkedAt, stateCollector{n}, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return metricsByPrivilege(r)
 }
 
@@ -105,6 +120,7 @@ func describe(name, help string, labels ...string) *prometheus.Desc {
 
 var (
 	infoDesc         = describe("build_info", "Always 1; the labels tell of the server.", "version", "go", "server", "region", "zone")
+	levelDesc        = describe("cluster_format_level", "The format level of the cluster, as this server knows it.")
 	readyDesc        = describe("ready", "1 when the server serves clients.")
 	transactionsDesc = describe("transactions_active", "Open transactions of clients of this server.")
 	membersDesc      = describe("servers_alive", "Servers that gossip believes to be alive, this one included.")
@@ -148,6 +164,7 @@ func (s stateCollector) Collect(out chan<- prometheus.Metric) {
 		return
 	}
 	gauge(readyDesc, 1)
+	gauge(levelDesc, float64(n.formatLevel()))
 	gauge(infoDesc, 1, Version, runtime.Version(), n.name(), n.cfg.Region, n.cfg.Zone)
 	gauge(transactionsDesc, float64(n.txs.count()))
 	connections := 0

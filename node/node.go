@@ -71,6 +71,8 @@ type Node struct {
 	queries        atomic.Uint64 // statements run, for their ids
 	grants         sync.Map      // what users may do, by name: *grants
 	sessions       sync.Map      // of clients: *session
+	stopped        sync.Map      // why replicas stopped applying their log, by database id: error
+	quarantined    chan struct{} // signals a new entry of stopped
 	givenUp        sync.Map      // ids of databases whose files here may be replaced when they cannot be opened
 
 	network    *transport.Endpoint
@@ -110,6 +112,7 @@ func New(cfg Config) (*Node, error) {
 	if n.httpsTLS, err = openCertificate(cfg.HTTPSTLS, n.log); err != nil {
 		return nil, err
 	}
+	n.quarantined = make(chan struct{}, 1)
 	n.live.Store(&n.cfg)
 	n.limitMemory()
 	n.workers.Limit = helpers(n.cfg.ParallelWorkers)

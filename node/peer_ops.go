@@ -57,10 +57,16 @@ func (n *Node) peerOperations() peerOps {
 	ops.handle("overrules", peerauth.Members, n.opOverrules)
 	ops.handle("seed", peerauth.Members, n.opStageSeed)
 	ops.handle("give-up", peerauth.Members, n.opDiscardReplica)
+	ops.handle("reopen", peerauth.Members, n.opReopenReplica)
+	ops.handle("mark-checksum", peerauth.Members, n.opMarkChecksum)
+	ops.handle("checksum", peerauth.Members, n.opChecksum)
 
 	// Transactions.
 	ops.handle("current", peerauth.Members, n.opReadIndex)
 	ops.handle("lease", peerauth.Members, n.opLease)
+	ops.handle("reserve", peerauth.Members, n.opReservation)
+	ops.handle("renew-reservation", peerauth.Members, n.opReservation)
+	ops.handle("release-reservation", peerauth.Members, n.opReservation)
 	ops.handle("run", peerauth.Members, n.runFor)
 	ops.handle("resolve", peerauth.Members, n.opResolve)
 	ops.handle("settle", peerauth.Members, n.opResolveAtLeader)
@@ -169,7 +175,9 @@ func (n *Node) opStageSeed(ctx context.Context, req request) (any, error) {
 }
 
 func (n *Node) opDiscardReplica(_ context.Context, req request) (any, error) {
-	n.givenUp.Store(req.Database, nil)
+	cause, _ := n.stopped.Load(req.Database)
+	n.givenUp.Store(req.Database, cause)
+	n.stopped.Delete(req.Database)
 	return true, nil
 }
 

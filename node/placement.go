@@ -29,6 +29,7 @@ func (n *Node) reconcile(ctx context.Context, s *catalog.State) (again bool) {
 		have := n.open(d.ID)
 		role := d.Role(n.id)
 		switch {
+		case n.keepQuarantined(d):
 		case d.Offline:
 			n.closeCopy(d.ID)
 		case have != nil && have.role == role:

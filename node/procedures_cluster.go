@@ -30,7 +30,7 @@ func (n *Node) clusterProcedures() []*exec.Procedure {
 	}
 	const recreates = "(database :: STRING, options = {} :: MAP)"
 	return []*exec.Procedure{
-		routing, n.unquarantine(),
+		routing, n.unquarantine(), n.consistencyProcedure(), n.formatLevelProcedure(),
 		exec.Declare("DBMS", "dbms.recreateDatabase"+recreates, "Makes a database anew from a backup or from the furthest of its copies.", recreate).ForAdmins(),
 		exec.Declare("DBMS", "dbms.cluster.recreateDatabase"+recreates, "Makes a database anew from a backup or from the furthest of its copies.", recreate).ForAdmins(),
 		exec.Declare("DBMS", "dbms.cluster.cordonServer(server :: STRING)", "Keeps new copies of databases away from a server.", func(c *exec.ProcedureContext, a []graph.Value) ([][]graph.Value, error) {

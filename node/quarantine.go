@@ -2,9 +2,11 @@ package node
 
 import (
 	"context"
+	"strings"
 
 	"graticule/cypher/exec"
 	"graticule/graph"
+	"graticule/replication"
 	"graticule/status"
 )
 
@@ -40,13 +42,18 @@ func (n *Node) liftQuarantine(ctx context.Context, server, database string, repl
 	if d == nil {
 		return status.New(status.DatabaseNotFound, "22N51", "Database does not exist. Database name: '%s'.", database)
 	}
-	if n.statuses(ctx)[srv.ID][systemGroup].Unopened[d.ID] == "" {
+	why := n.statuses(ctx)[srv.ID][systemGroup].Unopened[d.ID]
+	if why == "" {
 		return status.New(status.ArgumentError, "51N41", "Database '%s' is not quarantined on server '%s'.", d.Name, srv.Name)
 	}
+	op := "give-up"
 	if !replace {
-		return nil
+		if !strings.HasPrefix(why, replication.ErrStopped.Error()) { // it is tried again anyway
+			return nil
+		}
+		op = "reopen"
 	}
-	ask := request{Op: "give-up", Database: d.ID}
+	ask := request{Op: op, Database: d.ID}
 	if srv.ID == n.id {
 		_, err = n.opDiscardReplica(ctx, ask)
 		return err

@@ -102,14 +102,19 @@ var errSeenOtherwise = errors.New("the transaction would show something else now
 // statement (nil: all of it) once more, on the newest snapshot. An error is the conflict,
 // or the end of the transaction.
 func (t *tx) again(conflict error, before *played) error {
+	t.lost(before == nil)
 	if t.history.lost || t.store == nil || t.copy.life.Err() != nil { // nothing newer comes to a copy that was closed
 		return conflict
 	}
 	t.n.metrics.reruns.WithLabelValues(t.def.Name).Inc()
 	_, span := t.n.traces.Start(t.ctx, "tx.replay")
-	t.awaitNewer(t.ctx, conflict)
+	if !t.reserveIfStarving(t.ctx) {
+		t.awaitNewer(t.ctx, conflict)
+	}
 	err := t.replay(before)
 	for n := 1; n < replaysMax && errors.Is(err, graphstore.ErrConflict); n++ {
+		t.lost(false)
+		t.reserveIfStarving(t.ctx)
 		err = t.replay(before)
 	}
 	span.End(err)
@@ -124,7 +129,7 @@ func (t *tx) again(conflict error, before *played) error {
 
 func (t *tx) replay(before *played) (err error) {
 	t.memory.Close()
-	t.history.ids.next = [2]int{}
+	t.history.ids.next, t.attemptBegan = [2]int{}, time.Now()
 	if t.store, err = t.store.Again(t.storeConfig(false)); err != nil {
 		return err
 	}

@@ -11,6 +11,7 @@ import (
 	"graticule/graph"
 	"graticule/graph/temporal"
 	"graticule/internal/packstream"
+	"graticule/replication"
 	"graticule/status"
 )
 
@@ -123,6 +124,9 @@ func (c *commander) copies(state *catalog.State, d *catalog.Database, st map[str
 			current, role = "starting", graph.String("unknown")
 			if why := st[h][systemGroup].Unopened[d.ID]; why != "" {
 				current, message = "quarantined", "The copy cannot be opened, which is tried again each second: "+why
+				if strings.HasPrefix(why, replication.ErrStopped.Error()) {
+					message = "The copy is closed until the server restarts or dbms.unquarantineDatabase is called: " + why
+				}
 			}
 		case cs.Halted:
 			message = "Replication is paused"

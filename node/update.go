@@ -73,6 +73,9 @@ func (u *update) advance(limit int64) error {
 	if err == nil && u.result == nil {
 		err = u.carryOut()
 	}
+	if err == nil && u.shown == nil && limit >= 0 && int64(len(u.result.rows)) > limit {
+		err = u.protect()
+	}
 	if err == nil {
 		if limit >= 0 && int64(len(u.result.rows)) > limit {
 			if u.shown == nil {
@@ -80,7 +83,9 @@ func (u *update) advance(limit int64) error {
 			}
 			return nil
 		}
-		err = u.commit()
+		if err = u.commit(); retryable(err) {
+			t.lost(false) // a small statement tries the lane first
+		}
 	}
 	if retryable(err) && u.shown == nil {
 		u.giveUp()
@@ -122,6 +127,7 @@ func (u *update) giveUp() {
 	if u.result != nil {
 		u.result.drop()
 	}
+	u.t.contender.Release() // the statements before it in the lane must not wait for it
 	u.t.history = history{}
 }
 

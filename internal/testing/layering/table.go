@@ -53,7 +53,10 @@ var places = []place{
 	{"node/internal/clusterkey", 6, 0},
 	{"node/internal/redact", 6, 0},
 	{"node/internal/seedsource", 6, 0},
-	{"node", 6, 1},
+	{"node/internal/consistency", 6, 0},
+	{"node/internal/contention", 6, 0},
+	{"node/internal/peererr", 6, 1},
+	{"node", 6, 2},
 
 	{"cmd", 7, 0},
 	{"cmd/graticule", 7, 2}, // its commands stand in folders below

@@ -1,0 +1,2 @@
+// Package consistency compares the checksums that the replicas of a database have at one log index.
+package consistency

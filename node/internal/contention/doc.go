@@ -1,0 +1,8 @@
+// Package contention keeps transactions from starving under optimistic concurrency control.
+//
+// A Contender follows one transaction through its attempts. After enough conflicts it reserves the footprint at the
+// leader (commit.Reservation), and if the footprint keeps moving, the whole graph. Retries carries a Contender from a
+// transaction that failed to the one in which the driver tries again.
+//
+// Each reservation has one goroutine, which renews it and releases it at the end.
+package contention
