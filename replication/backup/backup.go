@@ -90,6 +90,9 @@ func read(r io.Reader, unpack func(files io.Reader) error) (m Meta, err error) {
 	in := io.TeeReader(buffered, sum)
 	var head [len(magic) + 1 + 4]byte
 	if _, err := io.ReadFull(in, head[:]); err != nil || string(head[:len(magic)]) != magic {
+		if neo4jArchive(head[:]) {
+			return m, errNeo4jArchive{}
+		}
 		return m, ErrNoBackup
 	}
 	if v := head[len(magic)]; v != version {
