@@ -26,18 +26,21 @@ const bufferSize = 64 << 10
 
 // NewReader gives the text of in as UTF-8, without its byte order mark. A text that
 // has none is given as it is.
-func NewReader(in io.Reader) *bufio.Reader {
+func NewReader(in io.Reader) *bufio.Reader { return NewReaderOf(in, encoding.Nop) }
+
+// NewReaderOf is NewReader for a text that has another encoding unless it has a mark.
+func NewReaderOf(in io.Reader, of encoding.Encoding) *bufio.Reader {
 	r := bufio.NewReaderSize(in, bufferSize)
 	begin, _ := r.Peek(4)
 	for _, m := range marks {
-		if !bytes.HasPrefix(begin, []byte(m.mark)) {
-			continue
+		if bytes.HasPrefix(begin, []byte(m.mark)) {
+			_, _ = r.Discard(len(m.mark))
+			of = m.of
+			break
 		}
-		_, _ = r.Discard(len(m.mark))
-		if m.of == encoding.Nop {
-			return r
-		}
-		return bufio.NewReaderSize(m.of.NewDecoder().Reader(r), bufferSize)
 	}
-	return r
+	if of == encoding.Nop {
+		return r
+	}
+	return bufio.NewReaderSize(of.NewDecoder().Reader(r), bufferSize)
 }

@@ -24,13 +24,31 @@ func (e *QuoteError) Error() string {
 	return fmt.Sprintf("Missing end for quote (\") which started on line %d", e.Line)
 }
 
-// Reader reads records. A field in quotes may hold anything, its quotes doubled or
-// behind a backslash; what follows the quotes belongs to it.
+// An AfterQuoteError is text between a closing quote and the end of its field.
+type AfterQuoteError struct {
+	Line         int64 // in which the field began
+	Field, After string
+	Backslash    bool // the record has a backslash before a quote
+}
+
+func (e *AfterQuoteError) Error() string {
+	return fmt.Sprintf("the field %.60q, which starts on line %d, has characters after its closing quote: %.20q",
+		e.Field, e.Line, e.After)
+}
+
+// Reader reads records. A field in quotes may hold anything, its quotes doubled.
 type Reader struct {
+	// These may be changed before the first record.
+	Quote     byte // '"' at first
+	Backslash bool // within quotes, \" is a quote and \\ a backslash; true at first
+	Strict    bool // text after a closing quote is an error, not part of the field
+	Trim      bool // blanks outside quotes are dropped
+
 	in     *bufio.Reader
 	ahead  []byte // of in, behind the last line
 	comma  []byte
 	line   int64
+	first  int64  // line in which the record began
 	record []byte // as it came
 	at     int    // in record
 	text   []byte // of fields that do not stand in record as they are
@@ -40,11 +58,17 @@ type Reader struct {
 // NewReader reads from in, whose fields are parted by comma. It is UTF-8 unless it
 // begins with the byte order mark of UTF-16 or UTF-32.
 func NewReader(in io.Reader, comma rune) *Reader {
-	return &Reader{in: bom.NewReader(in), comma: utf8.AppendRune(nil, comma)}
+	return &Reader{Quote: '"', Backslash: true, in: bom.NewReader(in), comma: utf8.AppendRune(nil, comma)}
 }
 
 // Line gives the line, from 1, in which the last record ended.
 func (r *Reader) Line() int64 { return r.line }
+
+// FirstLine gives the line in which the last record began.
+func (r *Reader) FirstLine() int64 { return r.first }
+
+// Raw gives the last record as it stands in the input, with bytes that are not UTF-8.
+func (r *Reader) Raw() []byte { return r.record }
 
 // More tells whether anything follows the last record.
 func (r *Reader) More() bool {
@@ -61,6 +85,7 @@ func (r *Reader) More() bool {
 func (r *Reader) Next() ([][]byte, error) {
 	for {
 		r.record, r.at, r.text, r.fields = r.record[:0], 0, r.text[:0], r.fields[:0]
+		r.first = r.line + 1
 		if err := r.more(); err != nil {
 			return nil, err
 		}
@@ -119,7 +144,11 @@ func (r *Reader) halfEnd() bool {
 
 // field reads one field; end tells that its record is over.
 func (r *Reader) field() (field []byte, end bool, err error) {
-	if r.at < len(r.record) && r.record[r.at] == '"' {
+	for r.Trim && r.at < len(r.record) && r.record[r.at] != r.comma[0] && (r.record[r.at] == ' ' || r.record[r.at] == '\t') {
+		r.at++
+	}
+	begun := r.line
+	if r.at < len(r.record) && r.record[r.at] == r.Quote {
 		if field, err = r.quoted(); err != nil {
 			return nil, false, err
 		}
@@ -135,9 +164,14 @@ func (r *Reader) field() (field []byte, end bool, err error) {
 		r.at += i + len(r.comma)
 		rest = rest[:i]
 	}
+	if r.Trim {
+		rest = bytes.TrimSpace(rest)
+	}
 	switch {
 	case field == nil && len(rest) > 0:
 		field = rest
+	case len(rest) > 0 && r.Strict:
+		return nil, false, &AfterQuoteError{begun, string(field), string(rest), bytes.Contains(r.record, []byte{'\\', r.Quote})}
 	case len(rest) > 0: // behind the quotes
 		r.text = append(r.text, rest...)
 		field = r.text[len(r.text)-len(rest)-len(field):]
@@ -154,11 +188,11 @@ func (r *Reader) quoted() ([]byte, error) {
 	r.at++
 	for {
 		rest := r.record[r.at:]
-		i := bytes.IndexByte(rest, '"')
+		i := bytes.IndexByte(rest, r.Quote)
 		if i >= 0 {
 			rest = rest[:i]
 		}
-		if escape := bytes.IndexByte(rest, '\\'); escape >= 0 {
+		if escape := bytes.IndexByte(rest, '\\'); escape >= 0 && r.Backslash {
 			i = escape
 		}
 		if i < 0 {
@@ -178,7 +212,7 @@ func (r *Reader) quoted() ([]byte, error) {
 			next = r.record[r.at]
 		}
 		switch {
-		case next == '"', special == '\\' && next == '\\':
+		case next == r.Quote, special == '\\' && next == '\\':
 			r.text = append(r.text, next)
 			r.at++
 		case special == '\\':

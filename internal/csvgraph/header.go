@@ -1,12 +1,15 @@
-package csvimport
+package csvgraph
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
+	"maps"
 	"regexp"
+	"slices"
 	"strings"
 
 	"graticule/graph"
-	"graticule/graphstore"
 )
 
 // role is what a column is for.
@@ -22,74 +25,101 @@ const (
 	ignored
 )
 
-var roles = map[string]role{"ID": id, "LABEL": labels, "START_ID": startID, "END_ID": endID, "TYPE": relType, "IGNORE": ignored}
+var roles = map[string]role{
+	"ID": id, "LABEL": labels, "START_ID": startID, "END_ID": endID, "TYPE": relType, "IGNORE": ignored,
+}
 
 // column is one column of a group of files.
 type column struct {
-	role  role
-	group string // of ids
-	named bool
-	key   graph.KeyID
-	parse parser
 	text  string // as it stands in the header
+	role  role
+	space string // of ids
+	name  string // of its property; "" when it stores none
+	key   graph.KeyID
+	kind  string // the type, in lower case
+	array bool
+	parse parser
 }
 
-// field is `name:type[](group){options}`; all parts may be missing.
-var field = regexp.MustCompile(`^([^:]*)(?::([A-Za-z_]+)(\[\])?(?:\(([^)]*)\))?)?(?:\{(.*)\})?$`)
+// typedField is `name:type[](space){options}`. The name may hold colons, and the options may precede the space.
+var typedField = regexp.MustCompile(`^(.*?):\s*([A-Za-z_]+)(\[\])?(?:\{(.*)\})?(?:\(([^)]*)\))?(?:\{(.*)\})?$`)
 
-// readHeader reads what the columns are; integers says that ids are numbers.
-func readHeader(record [][]byte, b *graphstore.Builder, o *options) ([]column, error) {
-	out := make([]column, len(record))
+func (g *Group) readHeader(record [][]byte) error {
+	if err := g.wrongDelimiter(record); err != nil {
+		return err
+	}
+	g.columns = make([]column, len(record))
+	seen := map[string]int{}
 	for i, text := range record {
-		c := column{text: strings.TrimSpace(string(text))}
-		m := field.FindStringSubmatch(c.text)
-		if m == nil {
-			return nil, fmt.Errorf("the header's field %q is not of the form name:type", c.text)
+		c := &g.columns[i]
+		if err := g.readColumn(c, strings.TrimSpace(string(text))); err != nil {
+			return fmt.Errorf("the header's field %.80q: %w", text, err)
 		}
-		name, kind, array, settings := m[1], m[2], m[3] != "", m[5]
-		c.group = m[4]
-		c.role = roles[strings.ToUpper(kind)]
-		if text == nil { // as in neo4j-admin, a column without a header is not imported
-			c.role = ignored
+		if g.Relationships && (c.role == id || c.role == labels) {
+			g.warnOnce("role", "the column %s means nothing for relationships and is not imported", c.text)
+			c.role, c.name = ignored, ""
 		}
-		switch c.role {
-		case id:
-			kind = "string"
-			if o.idType == "integer" {
-				kind = "long"
+		if !g.Relationships && (c.role == startID || c.role == endID || c.role == relType) {
+			return fmt.Errorf("the header has %s, which is for relationships, but the file is given as nodes", c.text)
+		}
+		if ref := g.record.ref(c.role); ref != nil {
+			if g.count[c.role] > 0 && ref.Space != c.space {
+				return fmt.Errorf("the header's id columns are in different ID spaces, %q and %q", ref.Space, c.space)
 			}
-		case startID, endID, labels, relType, ignored:
-			out[i] = c
+			ref.Space, ref.Column, ref.Integer = c.space, c.text, integers[c.kind] > 0 && g.count[c.role] == 0
+		}
+		g.count[c.role]++
+		if c.name == "" {
 			continue
 		}
-		zone := ""
-		for _, s := range strings.Split(settings, ",") {
-			k, v, _ := strings.Cut(s, ":")
-			switch k, v = strings.TrimSpace(k), strings.TrimSpace(v); k {
-			case "":
-			case "id-type":
-				kind = v
-			case "timezone":
-				zone = v
-			case "label": // for incremental imports
-			default:
-				if strings.EqualFold(kind, "point") {
-					continue // what its points have in common, such as {crs:WGS-84}
-				}
-				return nil, fmt.Errorf("the header's field %q has an unknown option %q; there are id-type, timezone, and those of points", c.text, k)
-			}
+		if first, twice := seen[c.name]; twice {
+			return fmt.Errorf("duplicate header: columns %d and %d are both the property %q; rename one or mark it :IGNORE",
+				first+1, i+1, c.name)
 		}
-		var err error
-		if c.parse, err = parserOf(kind, zone, settings); err != nil {
-			return nil, fmt.Errorf("the header's field %q: %w", c.text, err)
-		}
-		if array {
-			c.parse = listOf(c.parse, o.arrayDelimiter)
-		}
-		if c.named = name != ""; c.named {
-			c.key = b.Key(name)
-		}
-		out[i] = c
+		seen[c.name], c.key = i, g.Key(c.name)
 	}
-	return out, nil
+	if g.count[relType] > 1 {
+		return errors.New("duplicate header: there are several :TYPE columns")
+	}
+	if g.Relationships && (g.count[startID] == 0 || g.count[endID] == 0) {
+		return errors.New("the header has no :START_ID or no :END_ID")
+	}
+	return nil
+}
+
+func (g *Group) readColumn(c *column, text string) (err error) {
+	c.text, c.name = text, text
+	settings := ""
+	if m := typedField.FindStringSubmatch(text); m != nil {
+		c.name, c.kind, c.array, c.space, settings = m[1], strings.ToLower(m[2]), m[3] != "", m[5], m[4]+m[6]
+	} else if strings.Contains(text, ":") {
+		return errors.New("it is not of the form name:type")
+	}
+	switch c.role = roles[strings.ToUpper(c.kind)]; c.role {
+	case id:
+		if c.kind = "string"; g.IntegerIDs {
+			c.kind = "long"
+		}
+		if c.name == "" && g.count[id] == 0 {
+			c.name = g.IDProperty
+		}
+	case property:
+	default:
+		c.name = ""
+		return nil
+	}
+	options, err := parseMap(settings)
+	if err != nil {
+		return err
+	}
+	for _, k := range slices.Sorted(maps.Keys(options)) {
+		if k != "id-type" && k != "timezone" && k != "label" && c.kind != "point" { // label is for incremental imports
+			return fmt.Errorf("unknown option %q; there are id-type, timezone, and those of points", k)
+		}
+	}
+	c.kind = strings.ToLower(cmp.Or(options["id-type"], c.kind, "string"))
+	if c.parse, err = g.parserOf(c, options); err == nil && c.array {
+		c.parse = g.listOf(c.parse, c.kind == "byte")
+	}
+	return err
 }

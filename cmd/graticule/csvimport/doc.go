@@ -2,7 +2,7 @@
 // database from CSV files as neo4j-admin reads them, and writes it as a backup file,
 // which CREATE DATABASE takes as its seed.
 //
-// Data flow: command.go reads the flags, header.go the first line of each group of
-// files, values.go turns fields into values, load.go gives the records to
+// Data flow: arguments.go and options.go read the flags, files.go finds the files,
+// internal/csvgraph reads them, and load.go gives the records to
 // graphstore.Builder: all nodes first, whose ids the relationships then name.
 package csvimport
