@@ -16,6 +16,7 @@ import (
 	"graticule/cmd/graticule/config"
 	"graticule/cmd/graticule/csvimport"
 	"graticule/cmd/graticule/demo"
+	"graticule/cmd/graticule/migrate"
 	"graticule/cmd/graticule/server"
 	"graticule/cmd/graticule/shell"
 )
@@ -49,5 +50,6 @@ func command(called string) *cobra.Command {
 		SilenceErrors: true,
 	}
 	root.AddCommand(server.Command(), backup.Command(), bench.Command(), demo.Command(), config.Command(), csvimport.Command(), shell.Command(), versionCommand())
+	root.AddCommand(csvimport.DatabaseCommand(), migrate.Command())
 	return root
 }
