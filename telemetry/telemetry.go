@@ -1,21 +1,17 @@
 package telemetry
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
-	"fmt"
+	"errors"
 	"log/slog"
 	"math/rand/v2"
-	"os"
-	"strconv"
 	"strings"
 	"time"
 
 	"go.opentelemetry.io/otel/attribute"
 	"go.opentelemetry.io/otel/codes"
-	"go.opentelemetry.io/otel/exporters/otlp/otlptrace/otlptracegrpc"
-	"go.opentelemetry.io/otel/exporters/otlp/otlptrace/otlptracehttp"
-	"go.opentelemetry.io/otel/sdk/resource"
 	sdktrace "go.opentelemetry.io/otel/sdk/trace"
 	"go.opentelemetry.io/otel/trace"
 
@@ -34,6 +30,14 @@ type Config struct {
 	Failure func(error) (code, text string)
 
 	Logger *slog.Logger // hears of a lost collector; nil is silent
+
+	// IgnoreInvalid logs invalid OTEL_* variables and uses their defaults, as the OpenTelemetry specification
+	// requires of a server. Otherwise New returns them as an error.
+	IgnoreInvalid bool
+
+	// SlowThreshold is the duration from which a transaction is retained even if it was not sampled.
+	// Zero means DefaultSlowThreshold.
+	SlowThreshold time.Duration
 }
 
 // Telemetry makes the spans of one server. A nil Telemetry makes none.
@@ -44,101 +48,44 @@ type Telemetry struct {
 	failure  func(error) (code, text string)
 	share    float64 // of traces begun here that are sampled
 	parent   bool    // a client's decision counts
+	isolated bool    // clients' trace context is ignored
+
+	local                  trace.Tracer // writes to the buffer only
+	slowQuota, failedQuota quota
 }
 
-// New sets tracing up from the environment: OTEL_TRACES_EXPORTER (otlp or none),
+// New sets tracing up from the environment: OTEL_TRACES_EXPORTER (otlp, console or none),
 // OTEL_EXPORTER_OTLP_*, OTEL_TRACES_SAMPLER and its argument, OTEL_SERVICE_NAME,
 // OTEL_RESOURCE_ATTRIBUTES and OTEL_BSP_* mean what the OpenTelemetry
 // specification says ("Environment Variable Specification"). Without a collector
 // a small share of the commits is kept for the buffer.
 func New(ctx context.Context, cfg Config) (*Telemetry, error) {
-	t := &Telemetry{buffer: newBuffer(), failure: cfg.Failure}
-	attributes := []attribute.KeyValue{
-		attribute.String("service.name", "graticule"), attribute.String("service.version", cfg.Version), attribute.String("service.instance.id", cfg.Server),
-		attribute.String("graticule.server.name", cfg.Name), attribute.String("graticule.region", cfg.Region), attribute.String("graticule.zone", cfg.Zone),
+	if cfg.Logger == nil {
+		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	res, err := resource.New(ctx, resource.WithAttributes(attributes...), resource.WithFromEnv())
-	if err != nil {
-		return nil, fmt.Errorf("describe the server for traces: %w", err)
-	}
-	exporter, err := exporterOf(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if t.share, t.parent, err = sampler(exporter != nil); err != nil {
-		return nil, err
-	}
+	var e environment
+	t := &Telemetry{buffer: newBuffer(), failure: cfg.Failure, isolated: !e.propagates()}
+	t.buffer.slow = cmp.Or(cfg.SlowThreshold, DefaultSlowThreshold)
+	res, exporters := e.resource(ctx, cfg), e.exporters(ctx)
+	t.share, t.parent = e.sampler(len(exporters) > 0)
+
 	options := []sdktrace.TracerProviderOption{sdktrace.WithResource(res), sdktrace.WithSampler(sdktrace.AlwaysSample()), sdktrace.WithSpanProcessor(t.buffer)}
-	if exporter != nil {
-		if cfg.Logger == nil {
-			cfg.Logger = slog.New(slog.DiscardHandler)
+	t.local = sdktrace.NewTracerProvider(options...).Tracer("graticule")
+	for _, exporter := range exporters {
+		if e.namesSpansByStatement() {
+			exporter = summaryNames{exporter}
 		}
 		options = append(options, sdktrace.WithBatcher(&reporting{SpanExporter: exporter, log: cfg.Logger}))
 	}
 	t.provider = sdktrace.NewTracerProvider(options...)
 	t.tracer = t.provider.Tracer("graticule")
+	if len(e.invalid) > 0 && !cfg.IgnoreInvalid {
+		return nil, errors.Join(append(e.invalid, t.Close(ctx))...)
+	}
+	for _, err := range e.invalid {
+		cfg.Logger.Warn("ignoring an invalid OpenTelemetry variable", "error", err)
+	}
 	return t, nil
-}
-
-func env(names ...string) string {
-	for _, n := range names {
-		if v := strings.TrimSpace(os.Getenv(n)); v != "" {
-			return v
-		}
-	}
-	return ""
-}
-
-// exporterOf gives the exporter that the environment asks for, nil for none.
-func exporterOf(ctx context.Context) (sdktrace.SpanExporter, error) {
-	kind := env("OTEL_TRACES_EXPORTER")
-	if kind == "" && env("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "OTEL_EXPORTER_OTLP_ENDPOINT") != "" {
-		kind = "otlp"
-	}
-	if env("OTEL_SDK_DISABLED") == "true" {
-		kind = "none"
-	}
-	switch kind {
-	case "", "none":
-		return nil, nil
-	case "otlp":
-		switch protocol := env("OTEL_EXPORTER_OTLP_TRACES_PROTOCOL", "OTEL_EXPORTER_OTLP_PROTOCOL"); protocol {
-		case "grpc":
-			return otlptracegrpc.New(ctx)
-		case "", "http/protobuf":
-			return otlptracehttp.New(ctx)
-		default:
-			return nil, fmt.Errorf("OTEL_EXPORTER_OTLP_PROTOCOL is grpc or http/protobuf, not %q", protocol)
-		}
-	}
-	return nil, fmt.Errorf("OTEL_TRACES_EXPORTER is otlp or none, not %q", kind)
-}
-
-// sampler gives the share of traces to sample and whether a client's decision counts.
-func sampler(exporting bool) (share float64, parent bool, err error) {
-	name := env("OTEL_TRACES_SAMPLER")
-	share = 1
-	if arg := env("OTEL_TRACES_SAMPLER_ARG"); arg != "" && strings.HasSuffix(name, "traceidratio") {
-		if share, err = strconv.ParseFloat(arg, 64); err != nil || share < 0 || share > 1 {
-			return 0, false, fmt.Errorf("OTEL_TRACES_SAMPLER_ARG is a number from 0 to 1, not %q", arg)
-		}
-	}
-	switch name {
-	case "":
-		if !exporting {
-			share = quietShare
-		}
-		return share, true, nil
-	case "always_on", "traceidratio":
-		return share, false, nil
-	case "always_off":
-		return 0, false, nil
-	case "parentbased_always_on", "parentbased_traceidratio":
-		return share, true, nil
-	case "parentbased_always_off":
-		return 0, true, nil
-	}
-	return 0, false, fmt.Errorf("OTEL_TRACES_SAMPLER %q is not known", name)
 }
 
 // Close sends what is left.
@@ -164,16 +111,22 @@ func (t *Telemetry) Root(ctx context.Context, name, traceparent string) (context
 	if t == nil {
 		return ctx, Span{}
 	}
-	sampled := false
-	if remote, ok := parseTraceparent(traceparent); ok && t.parent {
-		if sampled = remote.IsSampled(); sampled {
-			ctx = trace.ContextWithRemoteSpanContext(ctx, remote)
-		}
-	} else {
+	remote, joined := t.clientContext(traceparent)
+	var sampled bool
+	switch {
+	case !joined:
 		sampled = t.share >= 1 || t.share > 0 && rand.Float64() < t.share
+	case t.parent:
+		sampled = remote.IsSampled()
+	default: // by trace id, so that all transactions of one trace get the same decision
+		result := sdktrace.TraceIDRatioBased(t.share).ShouldSample(sdktrace.SamplingParameters{TraceID: remote.TraceID()})
+		sampled = result.Decision == sdktrace.RecordAndSample
 	}
 	if !sampled {
 		return ctx, Span{}
+	}
+	if joined {
+		ctx = trace.ContextWithRemoteSpanContext(ctx, remote)
 	}
 	ctx, s := t.tracer.Start(ctx, name, trace.WithSpanKind(trace.SpanKindServer))
 	return ctx, Span{s, t}
@@ -216,6 +169,14 @@ func Carried(ctx context.Context) (traceID [16]byte, spanID [8]byte) {
 
 // Sampled tells whether the span is recorded.
 func (s Span) Sampled() bool { return s.s != nil }
+
+// TraceID returns the span's trace id in hexadecimal, or "" if it is not sampled.
+func (s Span) TraceID() string {
+	if s.s == nil {
+		return ""
+	}
+	return s.s.SpanContext().TraceID().String()
+}
 
 // Text notes a string of the span.
 func (s Span) Text(key, value string) {
@@ -282,6 +243,13 @@ func (t *Telemetry) Entry(e replication.Entry, stage Stage) {
 	}
 	_, s := t.tracer.Start(ctx, stage.Name, options...)
 	s.End(trace.WithTimestamp(stage.Ended))
+}
+
+func (t *Telemetry) clientContext(traceparent string) (trace.SpanContext, bool) {
+	if t.isolated {
+		return trace.SpanContext{}, false
+	}
+	return parseTraceparent(traceparent)
 }
 
 // parseTraceparent reads a W3C traceparent (Trace Context, section 3.2).
