@@ -74,6 +74,10 @@ func (a *answer) end() {
 func (q *request) stream(ctx context.Context, w http.ResponseWriter, result bolt.Result, failure func(error) *status.Error) (a *answer, sum bolt.Summary, err error) {
 	defer func() { _ = result.Close(context.WithoutCancel(ctx)) }()
 	q.encoder.ids = packstream.Options{Database: result.DatabaseID()}
+	limited := &limitedResult{Result: result, left: q.maxRows}
+	if q.maxRows > 0 {
+		result = limited
+	}
 	var rows []byte
 	n := 0
 	row := func(values []graph.Value) error {
@@ -117,6 +121,9 @@ func (q *request) stream(ctx context.Context, w http.ResponseWriter, result bolt
 		return a, sum, err
 	}
 	sum = result.Summary()
+	if limited.truncated {
+		a.member("truncated", true)
+	}
 	if q.counters {
 		a.member("counters", json.RawMessage(counters(sum.Counters)))
 	}

@@ -27,6 +27,7 @@ type body struct {
 	MaxExecutionTime int64           `json:"maxExecutionTime"` // seconds
 	ImpersonatedUser string          `json:"impersonatedUser"`
 	Metadata         json.RawMessage `json:"txMetadata"` // ours: as Bolt's tx_metadata
+	MaxRows          int64           `json:"maxRows"`    // ours: further rows are discarded
 }
 
 // request is a body that was understood.
@@ -35,6 +36,7 @@ type request struct {
 	params    *graph.Map
 	cfg       bolt.TxConfig
 	counters  bool
+	maxRows   int64 // 0 for all
 	encoder   encoder
 }
 
@@ -82,6 +84,9 @@ func read(w http.ResponseWriter, r *http.Request) (*request, error) {
 		out.statement = in.Statement
 	}
 	out.counters = in.IncludeCounters
+	if out.maxRows = in.MaxRows; out.maxRows < 0 {
+		return nil, fmt.Errorf("maxRows is %d and cannot be negative", in.MaxRows)
+	}
 	if out.params, err = decodeMap(in.Parameters, isTyped); err != nil {
 		return nil, fmt.Errorf("parameters: %w", err)
 	}
