@@ -48,6 +48,7 @@ var places = []place{
 
 	{"bolt", 5, 0},
 	{"queryapi", 5, 0},
+	{"console", 5, 0},
 	{"node/guard", 6, 0},
 	{"node/internal/peerauth", 6, 0},
 	{"node/internal/clusterkey", 6, 0},

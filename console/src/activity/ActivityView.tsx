@@ -1,0 +1,162 @@
+import { useState } from "preact/hooks";
+import { api, type Job, type Session, type Transaction } from "../api/console";
+import { asApiError } from "../api/http";
+import { Cypher } from "../query/Cypher";
+import { count, duration } from "../ui/format";
+import { usePoll } from "../ui/hooks";
+import { Badge, Card, Empty, Listing, Meter, named, Notice, Region, Segments, Select, Table } from "../ui/widgets";
+
+interface Props {
+  database: string;
+}
+
+export function ActivityView({ session }: { session: Session }) {
+  const [database, setDatabase] = useState("");
+  return (
+    <div class="page">
+      <header class="row">
+        <h1 class="grow">Activity</h1>
+        <Select
+          label="Database"
+          value={database}
+          options={[["", "All databases"], ...named(session.databases)]}
+          onChange={setDatabase}
+        />
+      </header>
+      <Transactions database={database} />
+      <Jobs database={database} />
+      <Statements database={database} />
+    </div>
+  );
+}
+
+function Transactions({ database }: Props) {
+  const running = usePoll(() => api.transactions({ database }), 2000, database);
+  return (
+    <Card title="Running transactions">
+      <Listing of={running} empty={<Empty title="No transaction is running" />}>
+        {(items) => (
+          <Table columns={["Statement", "Status", ...WORK_COLUMNS]}>
+            {items.map((t) => (
+              <tr key={t.serverId + t.id}>
+                <td class="fill">
+                  <Cypher text={t.statement} />
+                  <small>{t.id}</small>
+                </td>
+                <td>
+                  <Badge tone={t.status === "Running" ? "good" : "warn"}>{t.status}</Badge>
+                </td>
+                <WorkCells kind="transactions" work={t} onTerminated={running.refresh} />
+              </tr>
+            ))}
+          </Table>
+        )}
+      </Listing>
+    </Card>
+  );
+}
+
+function Jobs({ database }: Props) {
+  const jobs = usePoll(() => api.jobs({ database }), 2000, database);
+  return (
+    <Card title="Analytics jobs">
+      <Listing of={jobs} empty={<Empty title="No job is running">Graph algorithms show their progress here.</Empty>}>
+        {(items) => (
+          <Table columns={["Task", "Progress", ...WORK_COLUMNS]}>
+            {items.map((job) => (
+              <tr key={job.serverId + job.id}>
+                <td class="fill">{job.task}</td>
+                <td>
+                  {job.progress < 0 ? (
+                    <progress />
+                  ) : (
+                    <Meter share={job.progress}>{Math.floor(100 * job.progress)} %</Meter>
+                  )}
+                </td>
+                <WorkCells kind="jobs" work={job} onTerminated={jobs.refresh} />
+              </tr>
+            ))}
+          </Table>
+        )}
+      </Listing>
+    </Card>
+  );
+}
+
+const WORK_COLUMNS = ["Elapsed", "Database", "User", "Server", "Action"];
+
+interface WorkProps {
+  kind: "transactions" | "jobs";
+  work: Transaction | Job;
+  onTerminated: () => void;
+}
+
+function WorkCells({ kind, work, onTerminated }: WorkProps) {
+  const [confirming, setConfirming] = useState(false);
+  const [error, setError] = useState("");
+  function click() {
+    setConfirming(!confirming);
+    if (confirming) api.terminate(kind, work).then(onTerminated, (e) => setError(asApiError(e).message));
+  }
+  return (
+    <>
+      <td>{duration(work.elapsedMillis)}</td>
+      <td>{work.database}</td>
+      <td>{work.user}</td>
+      <td>
+        <Region name={work.region}>{work.server}</Region>
+      </td>
+      <td>
+        <button class={confirming ? "bad" : ""} onClick={click} onBlur={() => setConfirming(false)}>
+          {confirming ? "Confirm" : "Terminate"}
+        </button>
+        {error && <Notice tone="bad">{error}</Notice>}
+      </td>
+    </>
+  );
+}
+
+function Statements({ database }: Props) {
+  const [order, setOrder] = useState("total");
+  const statements = usePoll(() => api.statements({ database, order }), 5000, `${order} ${database}`);
+  const orders = Object.entries({
+    total: "Total time",
+    mean: "Mean",
+    max: "Max",
+    calls: "Calls",
+    failures: "Failures",
+  });
+  const costliest = Math.max(...(statements.data?.items ?? []).map((s) => s.totalMicros));
+  return (
+    <Card
+      title="Costliest statements"
+      actions={<Segments label="Order by" value={order} options={orders} onChange={setOrder} />}
+    >
+      <Listing of={statements} empty={<Empty title="No statements yet" />}>
+        {(items) => (
+          <Table columns={["Fingerprint", "Total time", "Mean", "Max", "Calls", "Rows", "Failures", "Database"]}>
+            {items.map((s) => (
+              <tr key={s.database + s.fingerprint}>
+                <td class="fill">
+                  <a href={`#/traces?${new URLSearchParams({ database: s.database, text: s.fingerprint })}`}>
+                    <Cypher text={s.statement} />
+                  </a>
+                </td>
+                <td>
+                  <Meter share={s.totalMicros / costliest}>{duration(s.totalMicros / 1000)}</Meter>
+                </td>
+                <td>{duration(s.totalMicros / s.calls / 1000)}</td>
+                <td>{duration(s.maxMicros / 1000)}</td>
+                <td>{count(s.calls)}</td>
+                <td>{count(s.rows)}</td>
+                <td>{s.failures ? <Badge tone="bad">{count(s.failures)}</Badge> : 0}</td>
+                <td>{s.database}</td>
+              </tr>
+            ))}
+          </Table>
+        )}
+      </Listing>
+      <footer>Every execution on every server since it started. Select a statement for its traces.</footer>
+    </Card>
+  );
+}

@@ -1,0 +1,56 @@
+import type { Server } from "../api/console";
+import { readRecords } from "../api/cypher";
+
+/** A row of SHOW DATABASES. */
+export interface Replica {
+  name: string;
+  serverID: string;
+  address: string | null;
+  role: string;
+  writer: boolean;
+  requestedStatus: string;
+  currentStatus: string;
+  statusMessage: string;
+  replicationLag: number | null;
+  currentPrimariesCount: number;
+  currentSecondariesCount: number;
+  requestedPrimariesCount: number;
+  requestedSecondariesCount: number;
+}
+
+export interface Survivability {
+  database: string;
+  goal: string | null;
+  survives: "nothing" | "server" | "zone" | "region";
+  satisfied: boolean;
+  reason: string;
+}
+
+export interface ClusterEvent {
+  time: string;
+  kind: string;
+  database: string | null;
+  server: string | null;
+  message: string;
+}
+
+export const SURVIVES = { nothing: "No failure", server: "Server loss", zone: "Zone loss", region: "Region loss" };
+
+const list = async <T>(statement: string) => ({ items: await readRecords<T>("system", statement) });
+
+export const loadReplicas = () => list<Replica>("SHOW DATABASES YIELD *");
+export const loadSurvivability = () => list<Survivability>("CALL dbms.cluster.survivability()");
+export const loadEvents = () => list<ClusterEvent>("CALL dbms.cluster.events()");
+
+/** The shortest round trip in milliseconds between live servers of two regions. */
+export function roundTrip(servers: Server[], from: string, to: string): number | undefined {
+  const live = (region: string) => servers.filter((s) => s.alive && s.region === region);
+  const samples = live(from).flatMap((a) => live(to).flatMap((b) => a.roundTrips[b.id] ?? []));
+  return samples.length ? Math.min(...samples) : undefined;
+}
+
+/** The percentage in the status message of a replica that is being copied. */
+export function copyProgress(replica: Replica): number | undefined {
+  const match = /(\d+(?:\.\d+)?) ?%/.exec(replica.statusMessage);
+  return match ? Number(match[1]) : undefined;
+}

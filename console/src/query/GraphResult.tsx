@@ -1,0 +1,135 @@
+import { Scan, ZoomIn, ZoomOut } from "lucide-preact";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { readValues } from "../api/cypher";
+import { asApiError } from "../api/http";
+import { literal } from "../api/values";
+import { labelColor } from "../ui/colors";
+import { count, plural, shorten } from "../ui/format";
+import { Facts, IconButton, Notice } from "../ui/widgets";
+import { GraphCanvas } from "./graphCanvas";
+import type { Entity, GraphModel, Link, Vertex } from "./graphModel";
+
+const EXPAND_LIMIT = 100;
+const NEIGHBOURS = `MATCH (n)-[r]-(m) WHERE elementId(n) = $id AND NOT elementId(r) IN $known
+  RETURN r, m LIMIT ${EXPAND_LIMIT}`;
+
+export function GraphResult({ database, model }: { database: string; model: GraphModel }) {
+  const element = useRef<HTMLDivElement>(null);
+  const canvas = useRef<GraphCanvas>(null);
+  const [selected, setSelected] = useState<Vertex | Link>();
+  const [expansion, setExpansion] = useState<{ node: Vertex; message: string }>();
+  const node = selected && "caption" in selected ? selected : undefined;
+
+  function expand(node: Vertex) {
+    const known = [...model.links.values()].filter((l) => l.source === node || l.target === node).map((l) => l.id);
+    readValues(database, NEIGHBOURS, { id: node.id, known }).then(
+      (rows) => {
+        model.add(rows, node);
+        if (rows.length) canvas.current?.update();
+        const more = rows.length === EXPAND_LIMIT ? " Expand again for more." : "";
+        setExpansion({ node, message: `Found ${plural(rows.length, "more relationship")}.${more}` });
+      },
+      (error) => setExpansion({ node, message: asApiError(error).message }),
+    );
+  }
+
+  function step(by: number) {
+    const nodes = [...model.nodes.values()];
+    const next = nodes.at(node ? (nodes.indexOf(node) + by) % nodes.length : 0)!;
+    setSelected(next);
+    canvas.current?.center(next);
+  }
+
+  const zoomIn = () => canvas.current?.zoom(1.5);
+  const zoomOut = () => canvas.current?.zoom(1 / 1.5);
+  const keys: Record<string, () => void> = {
+    ArrowRight: () => step(1),
+    ArrowLeft: () => step(-1),
+    Enter: () => node && expand(node),
+    Escape: () => setSelected(undefined),
+    "+": zoomIn,
+    "-": zoomOut,
+  };
+
+  useLayoutEffect(() => {
+    canvas.current = new GraphCanvas(element.current!, model, { onSelect: setSelected, onExpand: expand });
+    return () => {
+      canvas.current?.destroy();
+      canvas.current = null;
+    };
+  }, [model]);
+  useEffect(() => canvas.current?.select(selected), [selected]);
+
+  const nodes = plural(model.nodes.size, "node"),
+    links = plural(model.links.size, "relationship");
+  return (
+    <>
+      {model.truncated && (
+        <Notice>
+          Only the first {nodes} and {links} are drawn.
+        </Notice>
+      )}
+      <div class="graph">
+        <div
+          class="canvas"
+          ref={element}
+          tabIndex={0}
+          role="application"
+          aria-label={`Graph of ${nodes} and ${links}`}
+          onKeyDown={(e) => keys[e.key]?.()}
+        />
+        <div class="zoom">
+          <IconButton icon={ZoomIn} label="Zoom in" onClick={zoomIn} />
+          <IconButton icon={ZoomOut} label="Zoom out" onClick={zoomOut} />
+          <IconButton icon={Scan} label="Fit to view" onClick={() => canvas.current?.fit()} />
+        </div>
+        <aside aria-live="polite">
+          {selected ? (
+            <>
+              <Legend title={node ? "Node" : "Relationship"} entities={[selected]} colored={!!node} />
+              <Facts
+                entries={Object.entries(selected.properties).map(([key, value]) => [
+                  key,
+                  shorten(literal(value), 1000),
+                ])}
+              />
+              <small>{selected.id}</small>
+              {node && <button onClick={() => expand(node)}>Expand neighbours</button>}
+              {expansion?.node === selected && <small>{expansion.message}</small>}
+            </>
+          ) : (
+            <>
+              <Legend title={nodes} entities={[...model.nodes.values()]} colored />
+              <Legend title={links} entities={[...model.links.values()]} />
+              <small>Click or use ← → to inspect. Double-click or press Enter to expand.</small>
+            </>
+          )}
+        </aside>
+      </div>
+    </>
+  );
+}
+
+function Legend({ title, entities, colored }: { title: string; entities: Entity[]; colored?: boolean }) {
+  const groups = Map.groupBy(
+    entities.flatMap((entity) => entity.names),
+    (name) => name,
+  );
+  return (
+    <div>
+      <h3>{title}</h3>
+      <div class="chips">
+        {[...groups].map(([name, { length }]) => (
+          <span
+            key={name}
+            class={colored ? "chip label" : "chip"}
+            style={colored ? { background: labelColor(name) } : {}}
+          >
+            {name}
+            {entities.length > 1 && ` ${count(length)}`}
+          </span>
+        ))}
+      </div>
+    </div>
+  );
+}
