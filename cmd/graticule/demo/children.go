@@ -32,9 +32,11 @@ type child struct {
 }
 
 func newChildren(l Layout, binary string) *children {
+	// Trace every transaction. The user's own variables come later and win.
+	env := append([]string{"OTEL_TRACES_SAMPLER=parentbased_always_on", "OTEL_SEMCONV_STABILITY_OPT_IN=database"}, os.Environ()...)
 	return &children{
 		layout: l, binary: binary, running: map[string]*child{},
-		env: append(os.Environ(), "GRATICULE_AUTH="+l.Auth, "GRATICULE_server_cluster_secret="+l.Secret),
+		env: append(env, "GRATICULE_AUTH="+l.Auth, "GRATICULE_server_cluster_secret="+l.Secret),
 	}
 }
 
@@ -82,7 +84,7 @@ func (c *children) signal(name, verb string) error {
 	ch := c.running[s.Name]
 	if ch == nil {
 		c.mu.Unlock()
-		return fmt.Errorf("%s is not running; start it with: graticule demo start %s", s.Name, s.Name)
+		return fmt.Errorf("%s is not running; start it with: %s demo start %s", s.Name, program(), s.Name)
 	}
 	sig := map[string]syscall.Signal{"kill": syscall.SIGKILL, "pause": syscall.SIGSTOP, "resume": syscall.SIGCONT}[verb]
 	ch.paused = verb == "pause"

@@ -76,7 +76,7 @@ func answer(conn net.Conn, c *children) {
 func Control(verb, server string) error {
 	conn, err := net.Dial("unix", socketPath())
 	if err != nil {
-		return errors.New("no demo is running; start one with: graticule demo")
+		return fmt.Errorf("no demo is running; start one with: %s demo", program())
 	}
 	defer conn.Close()
 	fmt.Fprintf(conn, "%s %s\n", verb, server)

@@ -21,6 +21,7 @@ import (
 type Options struct {
 	Regions, RTT, DataDir, Password, LogLevel string
 	Bolt, HTTP, Cluster                       int
+	Sample                                    bool // load a sample graph and send light traffic
 }
 
 const (
@@ -71,6 +72,13 @@ func Run(ctx context.Context, o Options, out io.Writer) error {
 			return err
 		}
 		fmt.Fprintf(out, "  %-16s ready after %.1f s\n", s.Name, time.Since(began).Seconds())
+	}
+	if o.Sample {
+		stop, err := startSample(ctx, layout, o.Password)
+		if err != nil {
+			return err
+		}
+		defer stop()
 	}
 	printTable(out, layout, o.Password)
 	<-ctx.Done()
@@ -184,11 +192,5 @@ func printTable(out io.Writer, l Layout, password string) {
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%v\n", s.Name, s.Region, strings.ToLower(s.Mode), s.Bolt, s.HTTP, l.Between(l.Regions[0], s.Region))
 	}
 	w.Flush()
-	fmt.Fprintf(out, `
-Drivers connect to neo4j://%[1]s as neo4j with the password %[2]s. Try:
-  curl -u neo4j:%[2]s http://%[3]s/db/neo4j/cluster/status
-  graticule demo kill %[4]s
-  graticule demo start %[4]s
-Ctrl-C stops everything.
-`, servers[0].Bolt, password, servers[0].HTTP, servers[0].Name)
+	printHints(out, l, password)
 }
