@@ -15,6 +15,7 @@ import (
 	"syscall"
 	"time"
 
+	"graticule/internal/idle"
 	"graticule/internal/netblock"
 )
 
@@ -94,24 +95,10 @@ func (o Opener) transport() *http.Transport {
 		if err != nil {
 			return nil, err
 		}
-		return idleConn{c, o.IdleTimeout}, nil
+		return idle.Conn{Conn: c, Timeout: o.IdleTimeout}, nil
 	}
 	if len(blocked) == 0 { // a proxy would hide the address
 		t.Proxy = http.ProxyFromEnvironment
 	}
 	return t
-}
-
-// idleConn limits silence, not the length of a transfer.
-type idleConn struct {
-	net.Conn
-	timeout time.Duration
-}
-
-// Read implements net.Conn.
-func (c idleConn) Read(b []byte) (int, error) {
-	if err := c.SetReadDeadline(time.Now().Add(c.timeout)); err != nil {
-		return 0, err
-	}
-	return c.Conn.Read(b)
 }
