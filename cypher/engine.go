@@ -56,7 +56,7 @@ func (e *Engine) nested(text string) (*exec.Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	if p.plan == nil {
+	if p.plan == nil || len(p.stmt.Shown) > 0 {
 		return nil, status.New(status.UnsupportedOperation, "50N42", "Procedures run queries only, not commands: %s", text)
 	}
 	return p.plan, nil

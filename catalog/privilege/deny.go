@@ -19,6 +19,9 @@ func (s *Set) Denies(action string) bool {
 	return s.denies(action, func(*Privilege) bool { return true })
 }
 
+// Denies reports whether an action is denied on any part of the graph.
+func (r *Rights) Denies(action string) bool { return (&Set{r.privileges}).Denies(action) }
+
 // DeniesOn reports whether an action is denied on a user, procedure, function or setting; see On.
 func (s *Set) DeniesOn(action, kind, name string) bool {
 	return s.denies(action, func(p *Privilege) bool { return named(p.Segment, kind, name) })
@@ -32,6 +35,10 @@ func (s *Set) Hides(database string, home bool) bool {
 
 // Executes reports whether a "PROCEDURE" or "FUNCTION" that is not reserved for administrators may be executed.
 func (s *Set) Executes(kind, name string) bool {
+	listsSchema := name == "apoc.schema.nodes" || name == "apoc.schema.relationships"
+	if listsSchema && (s.Denies("show_index") || s.Denies("show_constraint")) {
+		return false
+	}
 	return s.On("execute", kind, name) || s.On("execute_boosted", kind, name) && !s.DeniesOn("execute", kind, name)
 }
 

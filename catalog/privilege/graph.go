@@ -56,7 +56,7 @@ func (kind element) has(p *Privilege, labels []string) bool {
 // Traverse tells whether an element with the labels, or of the type, is seen.
 func (r *Rights) Traverse(kind element, labels ...string) bool {
 	return r.decide(func(p *Privilege) bool {
-		if p.Deny && covers(p.Action, "read") && p.Resource != "all_properties" { // takes the property away, not the element
+		if p.Deny && covers(p.Action, "read") && strings.HasPrefix(p.Resource, "property(") { // takes the property away, not the element
 			return false
 		}
 		return covers(p.Action, "traverse") && kind.has(p, labels)

@@ -227,6 +227,9 @@ func (w *writer) CreateIndex(x graph.Index) (graph.Index, error) {
 	if err := w.schema("create_index"); err != nil {
 		return x, err
 	}
+	if err := w.schemaTokens(x.Relationship, x.Labels, x.Properties); err != nil {
+		return x, err
+	}
 	return w.Graph.CreateIndex(x)
 }
 
@@ -241,6 +244,9 @@ func (w *writer) DropIndex(name string) error {
 // CreateConstraint checks the action.
 func (w *writer) CreateConstraint(x graph.Constraint) (graph.Constraint, error) {
 	if err := w.schema("create_constraint"); err != nil {
+		return x, err
+	}
+	if err := w.constraintTokens(x); err != nil {
 		return x, err
 	}
 	return w.Graph.CreateConstraint(x)
@@ -265,6 +271,9 @@ func (w *writer) ChangeGraphType(drop []string, create []graph.Constraint) error
 		if err := w.schema("create_constraint"); err != nil {
 			return err
 		}
+	}
+	if err := w.constraintTokens(create...); err != nil {
+		return err
 	}
 	return w.Graph.ChangeGraphType(drop, create)
 }
