@@ -9,9 +9,10 @@ test:   ## all tests
 	go test -timeout 20m ./...
 race:   ## all tests under the race detector
 	go test -race -timeout 60m ./...
-lint:   ## formatting and vet
+lint:   ## formatting, vet, linters on new code, and the released Go API
 	@test -z "$$(gofmt -l .)" || { gofmt -l .; exit 1; }
 	go vet ./...
+	scripts/lint
 fuzz:   ## damaged input for parsers and decoders: MUTATIONS=1000000 STATEMENTS=10000000 FUZZTIME=10s
 	scripts/fuzz
 oracle: ## play the cases of the language at a real Neo4j: ORACLE=bolt://… ORACLE25=bolt://… [ARGS="-record -only TEXT"]
