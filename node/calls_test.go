@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"graticule/commit"
+	"graticule/node/internal/failure"
 	"graticule/replication/consensus"
 	"graticule/status"
 )
@@ -14,11 +15,11 @@ import (
 // A client is never told to send a transaction again that may have been committed,
 // whatever the reason why nobody knows.
 func TestUnknownOutcomesAreNotRetried(t *testing.T) {
-	for _, cause := range []error{errNoAnswer, errNotAsked, errNoLeader, commit.ErrNotLeader, consensus.ErrNotLeader, context.Canceled} {
-		if got := failureOf(errors.Join(commit.ErrOutcomeUnknown, cause)); got.Code != status.TransactionCommitFailed {
+	for _, cause := range []error{failure.ErrNoAnswer, failure.ErrNotAsked, failure.ErrNoLeader, commit.ErrNotLeader, consensus.ErrNotLeader, context.Canceled} {
+		if got := failure.Of(errors.Join(commit.ErrOutcomeUnknown, cause)); got.Code != status.TransactionCommitFailed {
 			t.Errorf("%v: %v", cause, got)
 		}
-		if got := failureOf(cause); got.Code == status.TransactionCommitFailed {
+		if got := failure.Of(cause); got.Code == status.TransactionCommitFailed {
 			t.Errorf("%v alone: %v", cause, got)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"graticule/node/internal/clusterkey"
+	"graticule/node/internal/peer"
 	"graticule/replication"
 )
 
@@ -16,11 +17,11 @@ func (n *Node) openKeys() error {
 	if n.cfg.Identity.Certificate != "" {
 		return nil
 	}
-	_, err := os.Stat(n.path("membership.json"))
+	_, err := os.Stat(n.local.Path("membership.json"))
 	cfg := clusterkey.Config{
-		File: n.path("cluster-key"), Secret: n.cfg.Secret, AcceptedSecret: n.cfg.AcceptedSecret,
+		File: n.local.Path("cluster-key"), Secret: n.cfg.Secret, AcceptedSecret: n.cfg.AcceptedSecret,
 		Existing: err == nil || n.cfg.MaxFormatLevel == 1, // servers of level 1 know only the built-in key
-		Seeds:    n.cfg.Seeds, Logger: n.log,
+		Seeds:    n.cfg.Seeds, Logger: n.local.Log,
 	}
 	if !n.cfg.NoAuth && n.cfg.Password != "neo4j" {
 		cfg.Password = n.cfg.Password
@@ -34,19 +35,19 @@ func (n *Node) attachKeys() {
 	if n.keys != nil {
 		n.keys.Attach(clusterkey.Cluster{
 			Addresses: n.memberAddresses,
-			Upgraded:  func() bool { return n.formatLevel() >= replication.Level2 },
+			Upgraded:  func() bool { return n.local.FormatLevel() >= replication.Level2 },
 		})
 	}
 }
 
 // memberAddresses returns the cluster addresses of the registered servers, and of those another server has admitted.
 func (n *Node) memberAddresses() []string {
-	state, _ := n.catalog.State()
+	state, _ := n.local.Catalog.State()
 	var out []string
 	for _, s := range state.Servers {
 		out = append(out, s.Cluster)
 	}
-	for _, m := range n.members.Topology().Alive() {
+	for _, m := range n.local.Members.Topology().Alive() {
 		if !slices.Contains(state.DroppedServers, m.ID) && !slices.Contains(out, m.Cluster) {
 			out = append(out, m.Cluster)
 		}
@@ -61,10 +62,10 @@ func (n *Node) settleKeys(ctx context.Context) error {
 	}
 	var used atomic.Bool
 	var wg sync.WaitGroup
-	for _, m := range n.members.Topology().Alive() {
+	for _, m := range n.local.Members.Topology().Alive() {
 		wg.Go(func() { // an older server does not know the operation, but dialing it has decided the matter
 			var yes bool
-			if m.ID != n.id && n.call(ctx, m.ID, request{Op: "built-in-key"}, &yes) == nil && yes {
+			if m.ID != n.local.ID && n.peers.Call(ctx, m.ID, peer.Request{Op: "built-in-key"}, &yes) == nil && yes {
 				used.Store(true)
 			}
 		})
@@ -76,6 +77,6 @@ func (n *Node) settleKeys(ctx context.Context) error {
 	return n.keys.Decide(used.Load())
 }
 
-func (n *Node) opAcceptsBuiltInKey(context.Context, request) (any, error) {
+func (n *Node) opAcceptsBuiltInKey(context.Context, peer.Request) (any, error) {
 	return n.keys != nil && n.keys.AcceptsBuiltIn(), nil
 }

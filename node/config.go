@@ -11,6 +11,9 @@ import (
 	"strings"
 	"time"
 	"unicode/utf8"
+
+	"graticule/node/internal/admin"
+	"graticule/transport"
 )
 
 // Config is everything one server needs to know to start. The zero value,
@@ -241,8 +244,8 @@ func (c Config) Validate() error {
 	if c.DefaultPrimaries < 1 || c.DefaultPrimaries > 11 {
 		errs = append(errs, fmt.Errorf("default primaries count %d: want 1 to 11", c.DefaultPrimaries))
 	}
-	if !databaseNamed(c.DefaultDatabase) {
-		errs = append(errs, fmt.Errorf("default database %q: %s", c.DefaultDatabase, databaseNameRule))
+	if !admin.DatabaseNamed(c.DefaultDatabase) {
+		errs = append(errs, fmt.Errorf("default database %q: %s", c.DefaultDatabase, admin.DatabaseNameRule))
 	}
 	if len(c.AllowedDatabases) > 0 && len(c.DeniedDatabases) > 0 {
 		errs = append(errs, errors.New("a server has allowed databases or denied ones, not both"))
@@ -268,4 +271,29 @@ func (c Config) Validate() error {
 		errs = append(errs, errors.New("the certificate of the cluster port needs all three files: certificate, key and CA"))
 	}
 	return errors.Join(errs...)
+}
+
+// leaderTag gives the tag that the leader of a database should have, "" for any.
+func (c *Config) leaderTag(database string) string {
+	if tag, ok := c.LeaderTags[database]; ok {
+		return tag
+	}
+	return c.LeaderTags[""]
+}
+
+// emulated turns the configured round trips into the endpoint's.
+func emulated(delays []PeerDelay) *transport.Latency {
+	l := &transport.Latency{RTT: map[string]time.Duration{}}
+	for _, d := range delays {
+		l.RTT[d.Addr] = d.RTT
+	}
+	return l
+}
+
+// QueryLog says which statements of clients are logged. The zero value logs none.
+type QueryLog struct {
+	Enabled    bool
+	Begins     bool          // also when they begin, whatever they take
+	Threshold  time.Duration // only those that took as long, from RUN to the last row or the error
+	Parameters bool          // with their parameters
 }

@@ -10,8 +10,8 @@ func PeerOperations() []string { return slices.Sorted(maps.Keys(new(Node).peerOp
 
 // HTTPRoutes lists the patterns of the registered routes for the access tests.
 func (n *Node) HTTPRoutes() (patterns []string) {
-	for _, route := range n.httpRoutes() {
-		patterns = append(patterns, route.pattern)
+	for _, route := range n.http.Routes() {
+		patterns = append(patterns, route.Pattern)
 	}
 	return patterns
 }

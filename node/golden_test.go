@@ -11,6 +11,11 @@ import (
 	"graticule/graph"
 	"graticule/internal/packstream"
 	"graticule/internal/testing/golden"
+	"graticule/node/internal/local"
+	"graticule/node/internal/peer"
+	"graticule/node/internal/replica"
+	"graticule/node/internal/session"
+	"graticule/node/internal/system"
 	"graticule/replication"
 	"graticule/status"
 	"graticule/telemetry"
@@ -39,22 +44,22 @@ func TestGoldenMessages(t *testing.T) {
 		value any // nil where it is not JSON
 		data  []byte
 	}{
-		{"question", &request{Op: "lead", Database: "d1", Servers: []string{"s1"}}, nil},
-		{"question-run", &request{Op: "run", Database: "d1", Payload: betweenServers.Append(nil, statement)}, nil},
-		{"answer", &reply{Value: json.RawMessage("true")}, nil},
-		{"answer-error", &reply{Error: encodeError(commit.ErrNotLeader)}, nil},
-		{"answer-run", &forwarded{
+		{"question", &peer.Request{Op: "lead", Database: "d1", Servers: []string{"s1"}}, nil},
+		{"question-run", &peer.Request{Op: "run", Database: "d1", Payload: peer.Encoding.Append(nil, statement)}, nil},
+		{"answer", &peer.Reply{Value: json.RawMessage("true")}, nil},
+		{"answer-error", &peer.Reply{Error: encodeError(commit.ErrNotLeader)}, nil},
+		{"answer-run", &session.Forwarded{
 			Position: position, Type: "rw", Columns: []string{"n"},
-			Rows:     betweenServers.Append(nil, graph.List([]graph.Value{graph.List([]graph.Value{graph.NodeOf(node)})})),
-			Counters: betweenServers.AppendMap(nil, counters),
+			Rows:     peer.Encoding.Append(nil, graph.List([]graph.Value{graph.List([]graph.Value{graph.NodeOf(node)})})),
+			Counters: peer.Encoding.AppendMap(nil, counters),
 		}, nil},
-		{"answer-run-failed", &forwarded{Failure: status.New(status.LeaderSwitch, "51N34", "no leader")}, nil},
-		{"answer-run-conflict", &forwarded{Conflict: true}, nil},
-		{"founding", &membership{Voters: []string{"s1", "s2"}}, nil},
-		{"commit-head", nil, commitHeader(context.Background(), "d1")},
-		{"commit-head-traced", nil, commitHeader(traced, "d1")},
+		{"answer-run-failed", &session.Forwarded{Failure: status.New(status.LeaderSwitch, "51N34", "no leader")}, nil},
+		{"answer-run-conflict", &session.Forwarded{Conflict: true}, nil},
+		{"founding", &system.Membership{Voters: []string{"s1", "s2"}}, nil},
+		{"commit-head", nil, replica.CommitHeader(context.Background(), "d1")},
+		{"commit-head-traced", nil, replica.CommitHeader(traced, "d1")},
 		{"commit-answer", nil, append([]byte{0}, encode(commit.Applied{Position: position, Duplicate: true})...)},
-		{"commit-refused", nil, (&Node{databases: map[string]*database{}}).commitFor(context.Background(), "d1", 1, nil)},
+		{"commit-refused", nil, (&replica.Set{Deps: replica.Deps{Resources: &local.Resources{}}}).CommitFor(context.Background(), "d1", 1, nil)},
 	}
 	var all []golden.Bytes
 	for _, m := range messages {
@@ -72,8 +77,8 @@ func TestGoldenMessages(t *testing.T) {
 			}
 			checkPayload(t, out, statement, node)
 		case i == 8 || i == 9:
-			ctx, database, err := decodeCommitHeader(context.Background(), g.Data)
-			if err != nil || database != "d1" || !bytes.Equal(commitHeader(ctx, database), g.Data) {
+			ctx, database, err := replica.DecodeCommitHeader(context.Background(), g.Data)
+			if err != nil || database != "d1" || !bytes.Equal(replica.CommitHeader(ctx, database), g.Data) {
 				t.Errorf("%s: %q (%v)", m.name, database, err)
 			}
 		case g.Data[0] == 0:
@@ -92,21 +97,21 @@ func TestGoldenMessages(t *testing.T) {
 // checkPayload reads the PackStream inside a message.
 func checkPayload(t *testing.T, message any, statement graph.Value, node *graph.Node) {
 	switch m := message.(type) {
-	case *request:
+	case *peer.Request:
 		if m.Op != "run" {
 			return
 		}
 		d := packstream.Decoder{B: m.Payload, UTC: true, Servers: true}
-		if v := d.Value(); d.Err != nil || graph.Compare(v, statement) != 0 || !bytes.Equal(betweenServers.Append(nil, v), m.Payload) {
+		if v := d.Value(); d.Err != nil || graph.Compare(v, statement) != 0 || !bytes.Equal(peer.Encoding.Append(nil, v), m.Payload) {
 			t.Errorf("statement read as %v (%v)", v, d.Err)
 		}
-	case *forwarded:
+	case *session.Forwarded:
 		if m.Rows == nil {
 			return
 		}
 		d := packstream.Decoder{B: m.Rows, UTC: true, Servers: true}
 		v := d.Value()
-		if d.Err != nil || !bytes.Equal(betweenServers.Append(nil, v), m.Rows) {
+		if d.Err != nil || !bytes.Equal(peer.Encoding.Append(nil, v), m.Rows) {
 			t.Fatalf("rows read as %v (%v)", v, d.Err)
 		}
 		if got := v.AsList()[0].AsList()[0].AsNode(); got.ID != node.ID || !reflect.DeepEqual(got.Labels, node.Labels) {

@@ -5,6 +5,8 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+
+	"graticule/node/internal/httpapi"
 )
 
 func TestHTTPAnswersOnlyToItsOwnNames(t *testing.T) {
@@ -22,7 +24,7 @@ func TestHTTPAnswersOnlyToItsOwnNames(t *testing.T) {
 		{Config{AllowedHosts: []string{"*"}}, "anything.example.com", true},
 	} {
 		reached := false
-		h := onlyHosts(c.cfg.hostsAllowed(), http.HandlerFunc(func(http.ResponseWriter, *http.Request) { reached = true }))
+		h := httpapi.OnlyHosts(c.cfg.hostsAllowed(), http.HandlerFunc(func(http.ResponseWriter, *http.Request) { reached = true }))
 		r := httptest.NewRequest("POST", "/db/neo4j/query/v2", nil)
 		r.Host = c.host
 		w := httptest.NewRecorder()
@@ -30,7 +32,7 @@ func TestHTTPAnswersOnlyToItsOwnNames(t *testing.T) {
 		if reached != c.want {
 			t.Errorf("host %q: answered %v", c.host, reached)
 		}
-		if !c.want && (w.Code != http.StatusMisdirectedRequest || !strings.Contains(w.Body.String(), allowedHostsSetting)) {
+		if !c.want && (w.Code != http.StatusMisdirectedRequest || !strings.Contains(w.Body.String(), httpapi.AllowedHostsSetting)) {
 			t.Errorf("host %q: %d %s", c.host, w.Code, w.Body)
 		}
 	}

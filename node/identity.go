@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"time"
 
+	"graticule/node/internal/local"
 	"graticule/transport"
 )
 
@@ -13,14 +14,14 @@ func (n *Node) readIdentity() (transport.Identity, error) {
 	if f := n.cfg.Identity; f.Certificate != "" {
 		return transport.LoadIdentity(f.Certificate, f.Key, f.CA)
 	}
-	return transport.NewKeyring(n.path("certificates"), n.id, n.keys.Keys())
+	return transport.NewKeyring(n.local.Path("certificates"), n.local.ID, n.keys.Keys())
 }
 
 // renewIdentity reads it again, for new connections. After an error the last one stays.
 func (n *Node) renewIdentity() error {
 	identity, err := n.readIdentity()
 	if err == nil {
-		n.network.Renew(identity)
+		n.local.Network.Renew(identity)
 	}
 	return err
 }
@@ -34,28 +35,28 @@ func (n *Node) watchIdentity(ctx context.Context, written [3]time.Time) {
 	if derived {
 		every = time.Hour
 	}
-	for sleep(ctx, every) {
+	for local.Sleep(ctx, every) {
 		now := n.cfg.Identity.written()
 		if now == written && !derived {
 			continue
 		}
 		written = now
 		if err := n.renewIdentity(); err != nil {
-			n.log.Error("the old certificate of the cluster port stays in use", "error", err)
+			n.local.Log.Error("the old certificate of the cluster port stays in use", "error", err)
 		}
 	}
 }
 
 // watchEnds warns once an hour of certificates that should have been renewed.
 func (n *Node) watchEnds(ctx context.Context) {
-	for more := true; more; more = sleep(ctx, time.Hour) {
+	for more := true; more; more = local.Sleep(ctx, time.Hour) {
 		all := map[string]*tls.Certificate{"bolt": n.boltTLS.shown(), "https": n.httpsTLS.shown()}
 		if n.cfg.Identity.Certificate != "" { // derived ones are renewed in time
-			all["cluster"] = n.network.Certificate()
+			all["cluster"] = n.local.Network.Certificate()
 		}
 		for port, c := range all {
 			if c != nil && endsSoon(c.Leaf.NotBefore, c.Leaf.NotAfter, time.Now()) {
-				n.log.Warn("a certificate ends soon or has ended: renew its files", "port", port, "until", c.Leaf.NotAfter)
+				n.local.Log.Warn("a certificate ends soon or has ended: renew its files", "port", port, "until", c.Leaf.NotAfter)
 			}
 		}
 	}

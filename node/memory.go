@@ -7,14 +7,13 @@ import (
 	"math"
 	"os"
 	"path"
-	"runtime"
 	"runtime/debug"
 	"strconv"
 	"strings"
 
-	"graticule/cypher/exec"
 	"graticule/graph"
 	"graticule/internal/gcpace"
+	"graticule/node/internal/local"
 )
 
 // Shares of the memory that the process may use. What lies between is for the
@@ -34,14 +33,14 @@ func (n *Node) limitMemory() {
 	available := float64(availableMemory())
 	switch cfg := n.cfg.Memory; {
 	case cfg.Total > 0:
-		n.memory.Limit = cfg.Total
+		n.sessions.Memory.Limit = cfg.Total
 	case cfg.Heap > 0:
-		n.memory.Limit = int64(heapOfJava * float64(cfg.Heap))
+		n.sessions.Memory.Limit = int64(heapOfJava * float64(cfg.Heap))
 	default:
-		n.memory.Limit = int64(queryShare * available)
+		n.sessions.Memory.Limit = int64(queryShare * available)
 	}
-	graph.SetSizeMax(n.memory.Limit)
-	n.memory.Heap = int64(heapShare * available)
+	graph.SetSizeMax(n.sessions.Memory.Limit)
+	n.sessions.Memory.Heap = int64(heapShare * available)
 	if available > 0 && os.Getenv("GOMEMLIMIT") == "" {
 		debug.SetMemoryLimit(int64(limitShare * available))
 	}
@@ -60,7 +59,7 @@ func (n *Node) openPace() (func(), error) {
 // by the memory. Up to four such buffers wait, which must find room in the reserve of a
 // disk that is full.
 func (n *Node) storeBuffer() int64 {
-	return min(int64(bufferShare*float64(availableMemory())), n.room.Reserve()/4)
+	return min(int64(bufferShare*float64(availableMemory())), n.local.Room.Reserve()/4)
 }
 
 // spillDefault is how many bytes temporary files may take when no limit is set.
@@ -68,17 +67,13 @@ const spillDefault = 10 << 30
 
 // openDisk makes the folder of temporary files, and clears it.
 func (n *Node) openDisk() (func(), error) {
-	n.disk.Dir, n.disk.Max = n.path("temporary"), n.cfg.Memory.Spill
-	if n.disk.Max == 0 {
-		n.disk.Max = spillDefault
+	n.sessions.Disk.Dir, n.sessions.Disk.Max = n.local.Path("temporary"), n.cfg.Memory.Spill
+	if n.sessions.Disk.Max == 0 {
+		n.sessions.Disk.Max = spillDefault
 	}
-	sent := n.path(checkpoints)
-	return nil, errors.Join(n.disk.Clear(), os.RemoveAll(sent), os.MkdirAll(sent, 0o700))
+	sent := n.local.Path(local.Checkpoints)
+	return nil, errors.Join(n.sessions.Disk.Clear(), os.RemoveAll(sent), os.MkdirAll(sent, 0o700))
 }
-
-// checkpoints is the folder for copies of stores that are being sent. They share files
-// with the stores, and keep them on the disk for as long as they are there.
-const checkpoints = "checkpoints"
 
 // availableMemory gives the bytes this process may use: of the machine, of its
 // control groups, or as GOMEMLIMIT says, whichever is least; 0 when not known.
@@ -138,28 +133,4 @@ func groupFiles(list io.Reader) (out []string) {
 		}
 	}
 	return out
-}
-
-// sendingAsked is the size from which on a row must find room to be sent.
-const sendingAsked = 1 << 20
-
-// sending asks for the room that large rows take on their way to the client: a
-// message is made whole.
-func (t *tx) sending(emit func([]graph.Value) error) func([]graph.Value) error {
-	return func(row []graph.Value) error {
-		if n := exec.SizeOf(row); n > sendingAsked {
-			if err := t.memory.Room(2 * n); err != nil {
-				return err
-			}
-		}
-		return emit(row)
-	}
-}
-
-// helpers gives how many goroutines may help statements, beside the statements' own.
-func helpers(workers int) int {
-	if workers == 0 {
-		workers = runtime.GOMAXPROCS(0) - 1
-	}
-	return max(workers-1, 0)
 }

@@ -1,115 +1,16 @@
 package node
 
 import (
-	"errors"
 	"net/http"
 	"runtime"
-	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/collectors"
 
-	"graticule/commit"
+	"graticule/node/internal/httpapi"
+	"graticule/node/internal/local"
 	"graticule/replication/consensus"
-	"graticule/replication/stream"
 )
-
-// metrics are the figures that are counted as things happen; those of the state
-// of the server are gathered when they are asked for.
-type metrics struct {
-	began      time.Time
-	statements *prometheus.HistogramVec
-	commits    *prometheus.HistogramVec
-	refusals   *prometheus.CounterVec
-	reruns     *prometheus.CounterVec
-	failures   *prometheus.CounterVec
-	logins     prometheus.Counter
-	syncs      prometheus.Histogram
-	backups    *prometheus.GaugeVec
-	checked    *prometheus.GaugeVec
-	checkedAt  *prometheus.GaugeVec
-}
-
-// buckets are the upper bounds, in seconds, of what waits for disks and other regions.
-var buckets = []float64{.0005, .001, .002, .005, .01, .02, .05, .1, .15, .2, .3, .5, 1, 2, 5, 10}
-
-func newMetrics() metrics {
-	return metrics{
-		began: time.Now(),
-		statements: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: "graticule_statement_seconds", Help: "Time from the start of a statement of a client of this server to its last row, for an auto-commit update to the end of its commit.", Buckets: append(buckets, 30, 60),
-		}, []string{"database"}),
-		commits: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: "graticule_commit_seconds", Help: "Time from the end of a transaction's work until its commit is durable on a quorum and applied here, by transactions of clients of this server.",
-			Buckets: buckets,
-		}, []string{"database"}),
-		refusals: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "graticule_commit_failures_total", Help: "Commits of clients of this server that were refused or whose outcome is unknown, by status code; Outdated ones met a newer commit, and most of them run again.",
-		}, []string{"database", "code"}),
-		reruns: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "graticule_transaction_reruns_total", Help: "Transactions that this server has run again by itself because of a newer commit, each time.",
-		}, []string{"database"}),
-		failures: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "graticule_failures_total", Help: "Errors that clients of this server were told, by status code.",
-		}, []string{"code"}),
-		logins: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "graticule_logins_refused_total", Help: "Logins with a wrong user or password, or of somebody who is locked out.",
-		}),
-		syncs: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name: "graticule_log_sync_seconds", Help: "Time to write entries of the raft logs to the disk and sync it.", Buckets: append([]float64{.0001, .0002}, buckets...),
-		}),
-		checked: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "graticule_consistency_check_replicas", Help: "Replicas by their status in the last consistency check that this server ran.",
-		}, []string{"database", "status"}),
-		checkedAt: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "graticule_consistency_check_timestamp_seconds", Help: "When that check ended.",
-		}, []string{"database"}),
-		backups: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "graticule_backup_timestamp_seconds", Help: "When this server has last given a whole backup of the database, since it was started.",
-		}, []string{"database"}),
-	}
-}
-
-// committing measures a commit from now until the function it gives is called.
-func (m *metrics) committing(database string) func(*error) {
-	began := time.Now()
-	return func(err *error) {
-		if errors.Is(*err, commit.ErrReserved) { // it is sent again
-			return
-		}
-		if *err != nil {
-			m.refusals.WithLabelValues(database, failureOf(*err).Code).Inc()
-			return
-		}
-		m.commits.WithLabelValues(database).Observe(time.Since(began).Seconds())
-	}
-}
-
-// forget drops what was counted of a database whose copy here is closed: in time there
-// may be many of them.
-func (m *metrics) forget(database string) {
-	of := prometheus.Labels{"database": database}
-	m.statements.DeletePartialMatch(of)
-	m.commits.DeletePartialMatch(of)
-	m.refusals.DeletePartialMatch(of)
-	m.reruns.DeletePartialMatch(of)
-	m.checked.DeletePartialMatch(of)
-	m.checkedAt.DeletePartialMatch(of)
-	m.backups.DeletePartialMatch(of)
-}
-
-// ran measures a statement that has ended.
-func (t *tx) ran(began time.Time) {
-	t.n.metrics.statements.WithLabelValues(t.def.Name).Observe(time.Since(began).Seconds())
-}
-
-// handler serves the figures in the formats of Prometheus.
-func (m *metrics) handler(n *Node) http.Handler {
-	r := prometheus.NewRegistry()
-	r.MustRegister(m.statements, m.commits, m.refusals, m.reruns, m.failures, m.logins, m.syncs, m.backups, m.checked, m.checkedAt, stateCollector{n}, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
-	return metricsByPrivilege(r)
-}
 
 // stateCollector gathers the state of the server and of its copies.
 type stateCollector struct{ n *Node }
@@ -159,75 +60,70 @@ func (s stateCollector) Collect(out chan<- prometheus.Metric) {
 	gauge := func(d *prometheus.Desc, v float64, labels ...string) {
 		out <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
 	}
-	if !n.ready.Load() {
+	if !n.local.Ready.Load() {
 		gauge(readyDesc, 0)
 		return
 	}
 	gauge(readyDesc, 1)
-	gauge(levelDesc, float64(n.formatLevel()))
-	gauge(infoDesc, 1, Version, runtime.Version(), n.name(), n.cfg.Region, n.cfg.Zone)
-	gauge(transactionsDesc, float64(n.txs.count()))
-	connections := 0
-	n.sessions.Range(func(any, any) bool { connections++; return true })
+	gauge(levelDesc, float64(n.local.FormatLevel()))
+	gauge(infoDesc, 1, local.Version, runtime.Version(), n.local.Name(), n.cfg.Region, n.cfg.Zone)
+	connections, transactions := n.sessions.Counts()
+	gauge(transactionsDesc, float64(transactions))
 	gauge(connectionsDesc, float64(connections))
-	gauge(memoryDesc, float64(n.memory.Used()))
-	gauge(memoryLimitDesc, float64(n.memory.Limit))
-	gauge(fullDesc, truth(n.room.Err() != nil))
-	gauge(freeDesc, float64(n.room.Free()))
-	hits, misses := n.engine.PlansFound()
+	gauge(memoryDesc, float64(n.sessions.Memory.Used()))
+	gauge(memoryLimitDesc, float64(n.sessions.Memory.Limit))
+	gauge(fullDesc, truth(n.local.Room.Err() != nil))
+	gauge(freeDesc, float64(n.local.Room.Free()))
+	hits, misses := n.sessions.Engine.PlansFound()
 	out <- prometheus.MustNewConstMetric(planHitsDesc, prometheus.CounterValue, float64(hits))
 	out <- prometheus.MustNewConstMetric(planMissesDesc, prometheus.CounterValue, float64(misses))
-	gauge(membersDesc, float64(len(n.members.Topology().Alive())))
+	gauge(membersDesc, float64(len(n.local.Members.Topology().Alive())))
 	primary := func(name string, g *consensus.Group) {
 		gauge(committedDesc, float64(g.Committed()), name)
 		gauge(termDesc, float64(g.Term()), name)
 		_, leads := g.LeaderReady()
 		gauge(leaderDesc, truth(leads), name)
-		gauge(leaderSilentDesc, min(g.Silence(), time.Since(n.metrics.began)).Seconds(), name) // it may have heard of none yet
+		gauge(leaderSilentDesc, min(g.Silence(), time.Since(n.local.Metrics.Began)).Seconds(), name) // it may have heard of none yet
 	}
-	gauge(appliedDesc, float64(n.catalog.Applied().Index), systemGroup)
-	if g := n.system.Load(); g != nil {
-		primary(systemGroup, g)
+	gauge(appliedDesc, float64(n.local.Catalog.Applied().Index), local.SystemGroup)
+	if g := n.system.Group(); g != nil {
+		primary(local.SystemGroup, g)
 	}
-	names := map[string]string{systemGroup: systemGroup}
-	n.mu.Lock()
-	open := make([]*database, 0, len(n.databases))
-	for id, d := range n.databases {
-		open = append(open, d)
-		names[id] = d.def.Name
-	}
-	unopened := len(n.unopened)
-	n.mu.Unlock()
-	gauge(unopenedDesc, float64(unopened))
+	names := map[string]string{local.SystemGroup: local.SystemGroup}
+	open := n.replicas.All()
 	for _, d := range open {
-		gauge(appliedDesc, float64(d.store.Applied().Index), d.def.Name)
-		copying := d.copying()
-		gauge(copyingDesc, truth(copying.Active), d.def.Name)
-		gauge(copyBytesDesc, float64(copying.Bytes), d.def.Name)
-		gauge(copySizeDesc, float64(copying.TotalBytes), d.def.Name)
-		gauge(copyRatioDesc, float64(copying.Percent)/100, d.def.Name)
-		gauge(waitingDesc, float64(len(d.store.Waits())), d.def.Name)
-		if d.group != nil {
-			primary(d.def.Name, d.group)
-			gauge(inFlightDesc, float64(d.door.InFlight()), d.def.Name)
+		names[d.Def.ID] = d.Def.Name
+	}
+	gauge(unopenedDesc, float64(n.replicas.FailedCount()))
+	for _, d := range open {
+		gauge(appliedDesc, float64(d.Store.Applied().Index), d.Def.Name)
+		copying := d.Copying()
+		gauge(copyingDesc, truth(copying.Active), d.Def.Name)
+		gauge(copyBytesDesc, float64(copying.Bytes), d.Def.Name)
+		gauge(copySizeDesc, float64(copying.TotalBytes), d.Def.Name)
+		gauge(copyRatioDesc, float64(copying.Percent)/100, d.Def.Name)
+		gauge(waitingDesc, float64(len(d.Store.Waits())), d.Def.Name)
+		if d.Group != nil {
+			primary(d.Def.Name, d.Group)
+			gauge(inFlightDesc, float64(d.Door.InFlight()), d.Def.Name)
 		}
-		if d.feed != nil {
-			lag := d.feed.Lag()
-			gauge(lagEntriesDesc, float64(lag.Entries), d.def.Name)
-			gauge(lagSecondsDesc, lag.Behind.Seconds(), d.def.Name)
-			gauge(silenceDesc, lag.Silence.Seconds(), d.def.Name)
+		if d.Feed != nil {
+			lag := d.Feed.Lag()
+			gauge(lagEntriesDesc, float64(lag.Entries), d.Def.Name)
+			gauge(lagSecondsDesc, lag.Behind.Seconds(), d.Def.Name)
+			gauge(silenceDesc, lag.Silence.Seconds(), d.Def.Name)
 		}
 	}
 	servers := map[string]string{}
-	for _, m := range n.members.Topology().Alive() {
+	for _, m := range n.local.Members.Topology().Alive() {
 		servers[m.ID] = m.Name
 	}
-	for _, f := range n.feeds.list() {
-		name, server := names[f.database], servers[f.subscriber]
+	for _, f := range n.replicas.Feeds.List() {
+		name, server := names[f.Database], servers[f.Subscriber]
 		if name == "" || server == "" {
 			continue // dropped, or gone
 		}
-		lag := f.progress.Lag()
+		lag := f.Progress.Lag()
 		gauge(feedEntriesDesc, float64(lag.Entries), name, server)
 		gauge(feedSecondsDesc, lag.Behind.Seconds(), name, server)
 	}
@@ -240,43 +136,7 @@ func truth(b bool) float64 {
 	return 0
 }
 
-// feed is a secondary's copy that this server feeds.
-type feed struct {
-	database, subscriber string // ids
-	progress             *stream.Progress
-}
-
-// feeds are the secondaries' copies that this server feeds now; a subscriber that
-// connected again replaces its earlier feed.
-type feeds struct {
-	mu  sync.Mutex
-	all map[[2]string]feed
-}
-
-// add takes note of a feed until the function it gives is called.
-func (f *feeds) add(one feed) (end func()) {
-	key := [2]string{one.database, one.subscriber}
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if f.all == nil {
-		f.all = map[[2]string]feed{}
-	}
-	f.all[key] = one
-	return func() {
-		f.mu.Lock()
-		defer f.mu.Unlock()
-		if f.all[key].progress == one.progress {
-			delete(f.all, key)
-		}
-	}
-}
-
-func (f *feeds) list() []feed {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	out := make([]feed, 0, len(f.all))
-	for _, one := range f.all {
-		out = append(out, one)
-	}
-	return out
+// metricsHandler serves the figures in the formats of Prometheus.
+func (n *Node) metricsHandler() http.Handler {
+	return httpapi.MetricsByPrivilege(n.local.Metrics.Registry(stateCollector{n}))
 }

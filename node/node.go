@@ -2,19 +2,14 @@ package node
 
 import (
 	"context"
-	"crypto/rand"
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"hash/crc32"
-	"log/slog"
 	"net"
 	"net/http"
 	"os"
-	"path/filepath"
 	"runtime/debug"
 	"strconv"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -25,17 +20,20 @@ import (
 	"graticule/bolt"
 	"graticule/catalog"
 	"graticule/cypher"
-	"graticule/cypher/exec"
-	"graticule/graphstore"
-	"graticule/internal/durable"
-	"graticule/internal/room"
-	"graticule/internal/spill"
+	"graticule/node/internal/admin"
+	"graticule/node/internal/auth"
 	"graticule/node/internal/clusterkey"
-	"graticule/node/internal/peerauth"
+	"graticule/node/internal/controller"
+	"graticule/node/internal/httpapi"
+	"graticule/node/internal/local"
+	"graticule/node/internal/observe"
+	"graticule/node/internal/peer"
+	"graticule/node/internal/replica"
+	"graticule/node/internal/session"
+	"graticule/node/internal/system"
 	"graticule/queryapi"
 	"graticule/region"
 	"graticule/replication/consensus"
-	"graticule/telemetry"
 	"graticule/transport"
 )
 
@@ -47,55 +45,23 @@ const (
 
 // Node is one server.
 type Node struct {
-	cfg     Config                 // as it was at the start
-	live    atomic.Pointer[Config] // with what was changed since
-	log     *slog.Logger
-	id      string // UUID
-	engine  *cypher.Engine
-	verify  catalog.Verifier
-	locks   lockout
-	txs     transactions
-	memory  exec.MemoryPool
-	disk    spill.Disk    // rows that do not fit into memory
-	workers exec.Workers  // that help heavy reads
-	commit  atomic.Uint64 // sequence of the last commit id
-	traces  *telemetry.Telemetry
-	metrics metrics
+	local      local.Resources
+	peers      peer.RPC
+	auth       auth.Authenticator
+	system     system.Database
+	replicas   replica.Set
+	controller controller.Controller
+	admin      admin.Service
+	sessions   session.Manager
+	http       httpapi.Server
 
-	boltTLS, httpsTLS *certificate // nil means none
-	feeds             feeds
+	cfg      Config                 // as it was at the start
+	live     atomic.Pointer[Config] // with what was changed since
+	boltTLS  *certificate           // nil means none
+	httpsTLS *certificate           // nil means none
+	keys     *clusterkey.Ring       // nil with certificates from files
 
-	room           *room.Watch
-	roomed         chan struct{} // signals that room was lost or found
-	stopSystemFeed func()        // ends the feed of the system database, on a server that is no member of its group
-	queries        atomic.Uint64 // statements run, for their ids
-	grants         sync.Map      // what users may do, by name: *grants
-	sessions       sync.Map      // of clients: *session
-	stopped        sync.Map      // why replicas stopped applying their log, by database id: error
-	quarantined    chan struct{} // signals a new entry of stopped
-	givenUp        sync.Map      // ids of databases whose files here may be replaced when they cannot be opened
-
-	network    *transport.Endpoint
-	keys       *clusterkey.Ring // nil with certificates from files
-	members    *region.Directory
-	logs       *consensus.LogDB
-	heartbeats *consensus.Heartbeats
-	catalog    *catalog.Machine
-	system     atomic.Pointer[consensus.Group] // nil on a secondary of the system database
-	ready      atomic.Bool
-	dropped    atomic.Bool // a peer said so: a server dropped while it was down receives no more of the catalog
-	gate       peerauth.Gate
-	ops        peerOps
-
-	query *queryapi.API
-
-	void func() (*graphstore.Store, error) // the graph of statements that have none; opened on first use
-
-	mu        sync.Mutex
-	databases map[string]*database // by id
-	closing   map[string]copyStatus
-	unopened  map[string]string // why copies that should be open are not, by id
-	pledged   pledge            // before there is a cluster
+	mu sync.Mutex
 }
 
 // New checks cfg and prepares a node; Run starts it.
@@ -104,23 +70,26 @@ func New(cfg Config) (*Node, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	n := &Node{cfg: cfg, log: cfg.Logger, locks: lockout{limits: cfg.Logins}, databases: map[string]*database{}, closing: map[string]copyStatus{}, unopened: map[string]string{}, roomed: make(chan struct{}, 1)}
+	n := &Node{cfg: cfg}
+	n.local.Log, n.local.ConfiguredName, n.local.DataDir = cfg.Logger, cfg.Name, cfg.DataDir
+	n.local.EmulatedRTT = emulated(cfg.Emulate).RTT
+	n.wire()
+	n.replicas.Init()
+	n.auth.Init()
 	var err error
-	if n.boltTLS, err = openCertificate(cfg.BoltTLS, n.log); err != nil { // now, not when this server has joined the others
+	if n.boltTLS, err = openCertificate(cfg.BoltTLS, n.local.Log); err != nil { // now, not when this server has joined the others
 		return nil, err
 	}
-	if n.httpsTLS, err = openCertificate(cfg.HTTPSTLS, n.log); err != nil {
+	if n.httpsTLS, err = openCertificate(cfg.HTTPSTLS, n.local.Log); err != nil {
 		return nil, err
 	}
-	n.quarantined = make(chan struct{}, 1)
 	n.live.Store(&n.cfg)
 	n.limitMemory()
-	n.workers.Limit = helpers(n.cfg.ParallelWorkers)
-	n.metrics = newMetrics()
-	n.void = sync.OnceValues(graphstore.OpenMemory)
-	n.engine = cypher.New(n.procedures())
-	n.engine.Log = n.log
-	n.query = queryapi.New(&boltBackend{n})
+	n.sessions.Init()
+	n.local.Metrics = observe.NewMetrics()
+	n.sessions.Engine = cypher.New(n.sessions.Procedures(n.serverProcedures(), n.admin.Procedures()))
+	n.sessions.Engine.Log = n.local.Log
+	n.http.Query = queryapi.New(n.sessions.Backend())
 	return n, nil
 }
 
@@ -139,24 +108,25 @@ func (n *Node) Run(ctx context.Context) error {
 		name string
 		run  func() (func(), error)
 	}{
-		{"watch the disk", func() (func(), error) { return n.openRoom(group, work) }}, // it gives room for all that follows
+		{"watch the disk", func() (func(), error) { return n.replicas.WatchDisk(group, work) }}, // it gives room for all that follows
 		{"look for the Bolt port", n.tryBolt},
 		{"take the data folder", n.takeData},                                     // the server's id lives there
 		{"set up tracing", n.openTraces},                                         // its spans carry the server's id
 		{"listen for HTTP", func() (func(), error) { return n.openHTTP(group) }}, // so that /ready answers from the start
 		{"listen for HTTPS", func() (func(), error) { return n.openHTTPS(group) }},
-		{"listen for metrics", func() (func(), error) { return n.openMetrics(group) }},                           // they tell of the start, too
-		{"open the QUIC endpoint", func() (func(), error) { return n.openNetwork(group, work) }},                 // everything between servers rides on it
-		{"open the log store", n.openLogs},                                                                       // before any group
-		{"clear the temporary files", n.openDisk},                                                                // the log store is open: they are no other server's
-		{"open the catalog", n.openCatalog},                                                                      // what is known of the cluster
-		{"join the gossip", func() (func(), error) { return n.openGossip(group, work) }},                         // finds the others
-		{"answer the other servers", n.answerServers},                                                            // who know of this one by the gossip, and ask for all of the above
-		{"join or found the system database", func() (func(), error) { return n.openSystem(gctx, group, work) }}, // needs the others
-		{"settle the cluster keys", func() (func(), error) { return nil, n.settleKeys(gctx) }},                   // asks the cluster it has joined
-		{"hold the copies placed here", func() (func(), error) { return n.openDatabases(gctx, group, work) }},    // needs the catalog
-		{"pace the garbage collector", n.openPace},                                                               // for the traffic to come
-		{"listen for Bolt", func() (func(), error) { return n.openBolt(group) }},                                 // last: clients come when all is there
+		{"listen for metrics", func() (func(), error) { return n.openMetrics(group) }},                            // they tell of the start, too
+		{"open the QUIC endpoint", func() (func(), error) { return n.openNetwork(group, work) }},                  // everything between servers rides on it
+		{"open the log store", n.openLogs},                                                                        // before any group
+		{"clear the temporary files", n.openDisk},                                                                 // the log store is open: they are no other server's
+		{"open the catalog", n.openCatalog},                                                                       // what is known of the cluster
+		{"join the gossip", func() (func(), error) { return n.openGossip(group, work) }},                          // finds the others
+		{"answer the other servers", n.answerServers},                                                             // who know of this one by the gossip, and ask for all of the above
+		{"start the controller", func() (func(), error) { return n.startController(group, work) }},                // it bootstraps the catalog
+		{"join or found the system database", func() (func(), error) { return n.system.Open(gctx, group, work) }}, // needs the others
+		{"settle the cluster keys", func() (func(), error) { return nil, n.settleKeys(gctx) }},                    // asks the cluster it has joined
+		{"hold the copies placed here", func() (func(), error) { return n.replicas.Open(gctx, group, work) }},     // needs the catalog
+		{"pace the garbage collector", n.openPace},                                                                // for the traffic to come
+		{"listen for Bolt", func() (func(), error) { return n.openBolt(group) }},                                  // last: clients come when all is there
 	} {
 		stop, err := step.run()
 		if stop != nil { // also of what has begun and then failed
@@ -171,12 +141,12 @@ func (n *Node) Run(ctx context.Context) error {
 		}
 	}
 	debug.FreeOSMemory() // what the start took and an idle server does not need
-	n.ready.Store(true)
-	n.log.Info("ready", "server", n.id, "name", n.name(), "bolt", n.cfg.Bolt.Advertised, "http", n.cfg.HTTP.Advertised)
+	n.local.Ready.Store(true)
+	n.local.Log.Info("ready", "server", n.local.ID, "name", n.local.Name(), "bolt", n.cfg.Bolt.Advertised, "http", n.cfg.HTTP.Advertised)
 	<-gctx.Done()
-	n.ready.Store(false)
-	n.log.Info("stopping")
-	n.handOver()
+	n.local.Ready.Store(false)
+	n.local.Log.Info("stopping")
+	n.replicas.HandOver()
 	for i := len(undo) - 1; i >= 0; i-- {
 		undo[i]()
 	}
@@ -188,31 +158,20 @@ func (n *Node) Run(ctx context.Context) error {
 	return nil
 }
 
-func (n *Node) name() string {
-	if n.cfg.Name != "" {
-		return n.cfg.Name
-	}
-	return n.id
-}
-
-func (n *Node) path(parts ...string) string {
-	return filepath.Join(append([]string{n.cfg.DataDir}, parts...)...)
-}
-
 func (n *Node) takeData() (func(), error) {
-	file := n.path("server-id")
-	id, err := readDurable(file)
+	file := n.local.Path("server-id")
+	id, err := local.ReadDurable(file)
 	if errors.Is(err, os.ErrNotExist) {
-		id = newUUID()
-		err = writeDurably(file, id)
+		id = local.NewUUID()
+		err = local.WriteDurably(file, id)
 	}
 	if err == nil {
-		_, err = originOf(id)
+		_, err = local.OriginOf(id)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%w; write this server's id into %s, as SHOW SERVERS YIELD serverId gives it at another one", err, file)
 	}
-	n.id = id
+	n.local.ID = id
 	return nil, n.countStart()
 }
 
@@ -222,8 +181,8 @@ const startBits = 40
 // countStart counts the starts of this server, so that the ids of its commits
 // never repeat: an id is the number of the start, then that of the commit.
 func (n *Node) countStart() error {
-	file := n.path("starts")
-	text, err := readDurable(file)
+	file := n.local.Path("starts")
+	text, err := local.ReadDurable(file)
 	if errors.Is(err, os.ErrNotExist) {
 		text, err = "0", nil
 	}
@@ -235,42 +194,8 @@ func (n *Node) countStart() error {
 		return fmt.Errorf("read the number of starts: %w; write one into %s that is surely higher than it was, as 1000000", err, file)
 	}
 	starts++
-	n.commit.Store(starts << startBits)
-	return writeDurably(file, strconv.FormatUint(starts, 10))
-}
-
-// errDamaged means that a small file is not as it was written.
-var errDamaged = errors.New("the file is damaged")
-
-// writeDurably replaces a small file by a line of text and its sum; after a crash it
-// holds the old text or the new.
-func writeDurably(file, text string) error {
-	if err := durable.Replace(file, fmt.Appendf(nil, "%s\n%08x\n", text, crc32.ChecksumIEEE([]byte(text))), 0o600); err != nil {
-		return fmt.Errorf("write %s: %w", file, err)
-	}
-	return nil
-}
-
-// readDurable reads the text that writeDurably wrote. One without a sum is of an
-// earlier release, or was written by hand.
-func readDurable(file string) (string, error) {
-	b, err := os.ReadFile(file)
-	if err != nil {
-		return "", err
-	}
-	text, sum, _ := strings.Cut(strings.TrimSpace(string(b)), "\n")
-	if text == "" || sum != "" && sum != fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(text))) {
-		return "", fmt.Errorf("%s: %w", file, errDamaged)
-	}
-	return text, nil
-}
-
-// newUUID makes a random UUID (RFC 9562, version 4).
-func newUUID() string {
-	var u [16]byte
-	_, _ = rand.Read(u[:])
-	u[6], u[8] = u[6]&0x0f|0x40, u[8]&0x3f|0x80
-	return fmt.Sprintf("%x-%x-%x-%x-%x", u[:4], u[4:6], u[6:8], u[8:10], u[10:])
+	n.replicas.CommitSequence.Store(starts << startBits)
+	return local.WriteDurably(file, strconv.FormatUint(starts, 10))
 }
 
 func (n *Node) openNetwork(group *errgroup.Group, work context.Context) (func(), error) {
@@ -282,44 +207,44 @@ func (n *Node) openNetwork(group *errgroup.Group, work context.Context) (func(),
 	if err != nil {
 		return nil, err
 	}
-	cfg := transport.Config{Server: n.id, Listen: n.cfg.Cluster.Listen, Identity: identity, Logger: n.log}
+	cfg := transport.Config{Server: n.local.ID, Listen: n.cfg.Cluster.Listen, Identity: identity, Logger: n.local.Log}
 	if len(n.cfg.Emulate) > 0 {
 		cfg.Latency = emulated(n.cfg.Emulate)
 	}
-	if n.network, err = transport.Listen(cfg); err != nil {
+	if n.local.Network, err = transport.Listen(cfg); err != nil {
 		return nil, err
 	}
 	group.Go(func() error { n.watchIdentity(work, written); return nil })
 	group.Go(func() error { n.watchEnds(work); return nil })
-	return func() { n.network.Close() }, nil
+	return func() { n.local.Network.Close() }, nil
 }
 
 // answerServers lets the other servers ask. Until then they are refused, and ask again.
 func (n *Node) answerServers() (func(), error) {
-	n.heartbeats = consensus.NewHeartbeats(groupNetwork{n, heartbeatsGroup}, n.id, n.member, n.log)
+	n.local.Heartbeats = consensus.NewHeartbeats(n.peers.RaftNetwork(peer.HeartbeatsGroup), n.local.ID, n.replicas.Group, n.local.Log)
 	n.attachKeys()
 	n.servePeers()
-	return func() { n.heartbeats.Close() }, nil
+	return func() { n.local.Heartbeats.Close() }, nil
 }
 
 func (n *Node) openLogs() (func(), error) {
 	var err error
-	if n.logs, err = consensus.OpenLogDB(consensus.LogConfig{Dir: n.path("raft"), Room: n.room, Wrote: func(took time.Duration) { n.metrics.syncs.Observe(took.Seconds()) }, Logger: n.log}); errors.Is(err, syscall.EAGAIN) {
+	if n.local.Logs, err = consensus.OpenLogDB(consensus.LogConfig{Dir: n.local.Path("raft"), Room: n.local.Room, Wrote: func(took time.Duration) { n.local.Metrics.Syncs.Observe(took.Seconds()) }, Logger: n.local.Log}); errors.Is(err, syscall.EAGAIN) {
 		return nil, fmt.Errorf("another server runs on the data folder %s; give each one its own: %w", n.cfg.DataDir, err)
 	} else if err != nil {
 		return nil, err
 	}
-	return func() { n.logs.Close() }, nil
+	return func() { n.local.Logs.Close() }, nil
 }
 
 func (n *Node) openCatalog() (func(), error) {
-	if _, err := n.setAside(systemGroup, n.path("system", "catalog.json")); err != nil {
+	if _, err := n.replicas.SetAside(local.SystemGroup, n.local.Path("system", "catalog.json")); err != nil {
 		return nil, err
 	}
 	var err error
-	n.catalog, err = catalog.Open(n.path("system"))
+	n.local.Catalog, err = catalog.Open(n.local.Path("system"))
 	if errors.Is(err, catalog.ErrDamaged) {
-		n.log.Warn("the catalog is read anew, from the log or from other servers", "error", err)
+		n.local.Log.Warn("the catalog is read anew, from the log or from other servers", "error", err)
 		err = nil
 	}
 	return nil, err
@@ -327,25 +252,22 @@ func (n *Node) openCatalog() (func(), error) {
 
 func (n *Node) openGossip(group *errgroup.Group, work context.Context) (func(), error) {
 	var err error
-	state, _ := n.catalog.State()
-	n.members, err = region.New(region.Config{
-		Self: region.Member{ID: n.id, Name: n.name(), Region: n.cfg.Region, Zone: n.cfg.Zone, Cluster: n.cfg.Cluster.Advertised, Bolt: n.cfg.Bolt.Advertised,
-			HTTP: n.cfg.HTTP.Advertised, Tags: n.cfg.Tags, Version: Version, Mode: n.cfg.ModeConstraint, Formed: short(state.Cluster),
-			FormatLevel: int(offeredLevel(n.cfg.MaxFormatLevel, state))},
-		Network: n.network, Seeds: n.cfg.Seeds, Snapshot: n.path("gossip"), Logger: n.log,
+	state, _ := n.local.Catalog.State()
+	n.local.Members, err = region.New(region.Config{
+		Self: region.Member{ID: n.local.ID, Name: n.local.Name(), Region: n.cfg.Region, Zone: n.cfg.Zone, Cluster: n.cfg.Cluster.Advertised, Bolt: n.cfg.Bolt.Advertised,
+			HTTP: n.cfg.HTTP.Advertised, Tags: n.cfg.Tags, Version: local.Version, Mode: n.cfg.ModeConstraint, Formed: local.Short(state.Cluster),
+			FormatLevel: int(system.OfferedLevel(n.cfg.MaxFormatLevel, state))},
+		Network: n.local.Network, Seeds: n.cfg.Seeds, Snapshot: n.local.Path("gossip"), Logger: n.local.Log,
 	})
 	if err != nil {
 		return nil, err
 	}
-	group.Go(func() error { return n.members.Run(work) })
+	group.Go(func() error { return n.local.Members.Run(work) })
 	return func() {
-		_ = n.members.Leave()
-		n.members.Close()
+		_ = n.local.Members.Leave()
+		n.local.Members.Close()
 	}, nil
 }
-
-// short abbreviates a cluster id for the gossip, where space is scarce.
-func short(id string) string { return id[:min(8, len(id))] }
 
 // tryBolt finds out at the start whether another program has the Bolt port, which
 // this server takes last.
@@ -363,25 +285,25 @@ func (n *Node) openBolt(group *errgroup.Group) (func(), error) {
 		return nil, err
 	}
 	together := func() bool {
-		state, _ := n.catalog.State()
+		state, _ := n.local.Catalog.State()
 		return state.Together()
 	}
-	s := bolt.NewServer(bolt.Config{Backend: &boltBackend{n}, Agent: "Neo4j/" + Neo4jVersion, TLS: n.boltTLS.config(), TLSOnly: n.cfg.TLSOnly, Room: n.memory.Room, Together: together, Logger: n.log})
+	s := bolt.NewServer(bolt.Config{Backend: n.sessions.Backend(), Agent: "Neo4j/" + local.Neo4jVersion, TLS: n.boltTLS.config(), TLSOnly: n.cfg.TLSOnly, Room: n.sessions.Memory.Room, Together: together, Logger: n.local.Log})
 	group.Go(func() error { return s.Serve(l) })
 	return func() {
 		ctx, cancel := context.WithTimeout(context.Background(), shutdownGrace)
 		defer cancel()
-		if len(n.members.Topology().Alive()) > 1 {
+		if len(n.local.Members.Topology().Alive()) > 1 {
 			s.Leave(ctx) // while the port is open: drivers take one that refuses them for a failure
 		}
 		l.Close()
-		n.query.Close() // the transactions of HTTP end as those of Bolt do
+		n.http.Query.Close() // the transactions of HTTP end as those of Bolt do
 		s.Close(ctx)
 	}, nil
 }
 
 func (n *Node) openHTTP(group *errgroup.Group) (func(), error) {
-	return n.serveHTTP(group, n.cfg.HTTP.Listen, nil, n.httpHandler())
+	return n.serveHTTP(group, n.cfg.HTTP.Listen, nil, n.http.Handler())
 }
 
 // openHTTPS serves over TLS what openHTTP does, where there is a certificate for it.
@@ -389,7 +311,7 @@ func (n *Node) openHTTPS(group *errgroup.Group) (func(), error) {
 	if n.httpsTLS == nil {
 		return nil, nil
 	}
-	return n.serveHTTP(group, n.cfg.HTTPS.Listen, n.httpsTLS.config(), n.httpHandler())
+	return n.serveHTTP(group, n.cfg.HTTPS.Listen, n.httpsTLS.config(), n.http.Handler())
 }
 
 // openMetrics opens the port for those who collect numbers, where one is wanted.
@@ -398,7 +320,7 @@ func (n *Node) openMetrics(group *errgroup.Group) (func(), error) {
 		return nil, nil
 	}
 	mux := http.NewServeMux()
-	mux.Handle("GET /metrics", n.metrics.handler(n))
+	mux.Handle("GET /metrics", n.metricsHandler())
 	return n.serveHTTP(group, n.cfg.MetricsListen, nil, mux) // under any host name: scrapers use those of their own discovery
 }
 
@@ -420,4 +342,9 @@ func (n *Node) serveHTTP(group *errgroup.Group, listen string, secure *tls.Confi
 		return nil
 	})
 	return func() { s.Close() }, nil
+}
+
+func (n *Node) startController(group *errgroup.Group, work context.Context) (func(), error) {
+	group.Go(func() error { n.controller.Run(work); return nil })
+	return nil, nil
 }

@@ -4,6 +4,8 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"testing"
+
+	"graticule/node/internal/httpapi"
 )
 
 func TestPagesOfOtherOrigins(t *testing.T) {
@@ -12,7 +14,7 @@ func TestPagesOfOtherOrigins(t *testing.T) {
 		want string
 	}{{Config{}, "*"}, {Config{AllowedOrigin: "https://app.example.org"}, "https://app.example.org"}, {Config{NoAuth: true}, ""}, {Config{NoAuth: true, AllowedOrigin: "*"}, "*"}} {
 		asked := 0
-		h := sharedWith(x.cfg.originAllowed(), http.HandlerFunc(func(http.ResponseWriter, *http.Request) { asked++ }))
+		h := httpapi.SharedWith(x.cfg.originAllowed(), http.HandlerFunc(func(http.ResponseWriter, *http.Request) { asked++ }))
 		before := httptest.NewRequest("OPTIONS", "/db/neo4j/query/v2", nil)
 		before.Header.Set("Access-Control-Request-Method", "POST")
 		before.Header.Set("Access-Control-Request-Headers", "authorization,content-type")

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"graticule/node/internal/local"
+	"graticule/node/internal/peer"
 	"graticule/node/internal/peerauth"
 	"graticule/transport"
 )
@@ -18,21 +20,21 @@ type peerStream struct {
 // peerStreams lists every kind of stream but gossip, which is open to all that the transport authenticates.
 func (n *Node) peerStreams() map[transport.Kind]peerStream {
 	return map[transport.Kind]peerStream{
-		transport.Admin:  {admitPerOperation, n.serveCall},
-		transport.Commit: {n.admitMembers, n.serveCommit},
-		transport.Feed:   {n.admitFeed, n.untilDropped(n.serveFeed)},
-		transport.Raft:   {n.admitRaft, n.serveRaft},
+		transport.Admin:  {admitPerOperation, n.peers.ServeCall},
+		transport.Commit: {n.admitMembers, n.replicas.ServeCommit},
+		transport.Feed:   {n.admitFeed, n.untilDropped(n.replicas.ServeFeed)},
+		transport.Raft:   {n.admitRaft, n.replicas.ServeRaft},
 	}
 }
 
 // servePeers starts to serve the streams of other servers.
 func (n *Node) servePeers() {
-	n.gate = peerauth.Gate{State: n.catalog.State, SystemMembers: n.systemMembers}
-	n.ops = n.peerOperations()
+	n.local.Gate = peerauth.Gate{State: n.local.Catalog.State, SystemMembers: n.system.GroupMembers}
+	n.peers.Ops = n.peerOperations()
 	for kind, s := range n.peerStreams() {
-		n.network.Handle(kind, func(ctx context.Context, header []byte, c transport.Conn) {
+		n.local.Network.Handle(kind, func(ctx context.Context, header []byte, c transport.Conn) {
 			if err := s.admit(ctx, c.Peer(), header); err != nil {
-				n.log.Debug("refused a stream", "kind", kind, "server", c.Peer(), "error", err)
+				n.local.Log.Debug("refused a stream", "kind", kind, "server", c.Peer(), "error", err)
 				transport.Forbid(c)
 				return
 			}
@@ -41,26 +43,19 @@ func (n *Node) servePeers() {
 	}
 }
 
-func (n *Node) systemMembers() []string {
-	if g := n.system.Load(); g != nil {
-		return g.Members()
-	}
-	return nil
-}
-
 // admitPerOperation leaves the decision to the rule of the operation that the stream carries.
 func admitPerOperation(context.Context, string, []byte) error { return nil }
 
 func (n *Node) admitMembers(ctx context.Context, server string, _ []byte) error {
-	return n.gate.Admit(ctx, server, peerauth.Members)
+	return n.local.Gate.Admit(ctx, server, peerauth.Members)
 }
 
 // admitFeed lets joining servers follow the catalog, which they need to register and to authenticate clients.
 func (n *Node) admitFeed(ctx context.Context, server string, group []byte) error {
-	if string(group) == systemGroup {
-		return n.gate.Admit(ctx, server, peerauth.Joiners)
+	if string(group) == local.SystemGroup {
+		return n.local.Gate.Admit(ctx, server, peerauth.Joiners)
 	}
-	return n.gate.Admit(ctx, server, peerauth.Members)
+	return n.local.Gate.Admit(ctx, server, peerauth.Members)
 }
 
 // admitRaft admits members, with two exceptions that Raft needs to make progress. A server in a group's configuration
@@ -68,19 +63,19 @@ func (n *Node) admitFeed(ctx context.Context, server string, group []byte) error
 // rely on its catalog: the leader that will update it may have been enabled while this server was down.
 func (n *Node) admitRaft(ctx context.Context, server string, header []byte) error {
 	group := string(header)
-	if group == heartbeatsGroup {
-		group = systemGroup
+	if group == peer.HeartbeatsGroup {
+		group = local.SystemGroup
 	}
 	rule := peerauth.Members
-	if g := n.member(group); g != nil {
+	if g := n.replicas.Group(group); g != nil {
 		if slices.Contains(g.Members(), server) {
 			return nil
 		}
-		if leader, known := g.Leader(); group == systemGroup && (!known || leader == server) {
+		if leader, known := g.Leader(); group == local.SystemGroup && (!known || leader == server) {
 			rule = peerauth.Joiners
 		}
 	}
-	return n.gate.Admit(ctx, server, rule)
+	return n.local.Gate.Admit(ctx, server, rule)
 }
 
 // dropNotice is how long a stream outlives the drop of its server, so that the entry that drops it still arrives.
@@ -92,10 +87,21 @@ func (n *Node) untilDropped(serve transport.Handler) transport.Handler {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		go func() {
-			if n.gate.AwaitDropped(ctx, c.Peer()) && sleep(ctx, dropNotice) {
+			if n.local.Gate.AwaitDropped(ctx, c.Peer()) && local.Sleep(ctx, dropNotice) {
 				cancel()
 			}
 		}()
 		serve(ctx, header, c)
 	}
+}
+
+// peerOperations collects every operation with the callers it admits. The names are part of the wire protocol.
+func (n *Node) peerOperations() peer.Operations {
+	ops := peer.Operations{}
+	n.system.Register(ops)
+	n.replicas.Register(ops)
+	ops.Handle("built-in-key", peerauth.Joiners, n.opAcceptsBuiltInKey)
+	ops.Handle("run", peerauth.Members, n.sessions.RunFor)
+	ops.Handle("trace", peerauth.Members, n.http.OpTrace)
+	return ops
 }

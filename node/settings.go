@@ -6,7 +6,10 @@ import (
 	"strings"
 
 	"graticule/cypher/exec"
+	"graticule/cypher/fn"
 	"graticule/graph"
+	"graticule/node/internal/admin"
+	"graticule/node/internal/auth"
 	"graticule/status"
 )
 
@@ -25,21 +28,21 @@ func (n *Node) settingProcedures() []*exec.Procedure {
 			}
 			var rows [][]graph.Value
 			for _, x := range n.now().Settings {
-				if strings.Contains(strings.ToLower(x.Name), search) && !c.Server.(*tx).grants.set.DeniesOn("show_setting", "SETTING", x.Name) {
+				if strings.Contains(strings.ToLower(x.Name), search) && !c.Server.(admin.Caller).Grants().Set.DeniesOn("show_setting", "SETTING", x.Name) {
 					rows = append(rows, configRow(x))
 				}
 			}
-			sortByFirst(rows)
+			admin.SortByFirst(rows)
 			return rows, nil
 		}).ForAdmins(),
 		exec.Declare("DBMS", "dbms.setConfigValue(setting :: STRING, value :: STRING)", "Changes a setting of this server until it stops; an empty value brings the default back.", func(_ *exec.ProcedureContext, a []graph.Value) ([][]graph.Value, error) {
-			if err := n.setConfig(textOf(a[0]), textOf(a[1])); err != nil {
+			if err := n.setConfig(fn.ToText(a[0]), fn.ToText(a[1])); err != nil {
 				return nil, status.New(status.ProcedureCallFailed, "50N42", "Failed to invoke procedure `dbms.setConfigValue`: Caused by: java.lang.IllegalArgumentException: %v", err)
 			}
 			return nil, nil
 		}).ForAdmins(),
 		exec.Declare("DBMS", "dbms.checkConfigValue(setting :: STRING, value :: STRING) :: (valid :: BOOLEAN, message :: STRING)", "Tells whether a setting may have a value, and whether that takes a restart.", func(_ *exec.ProcedureContext, a []graph.Value) ([][]graph.Value, error) {
-			x, _, err := n.changed(textOf(a[0]), textOf(a[1]))
+			x, _, err := n.changed(fn.ToText(a[0]), fn.ToText(a[1]))
 			message := ""
 			switch {
 			case err != nil:
@@ -67,7 +70,7 @@ func (n *Node) setConfig(name, value string) error {
 		return errors.New("Setting '" + name + "' is not dynamic and can not be changed at runtime")
 	}
 	n.live.Store(cfg)
-	n.log.Info("setting changed", "name", name, "value", x.Value)
+	n.local.Log.Info("setting changed", "name", name, "value", x.Value)
 	return nil
 }
 
@@ -103,7 +106,7 @@ func (n *Node) clientConfig() [][]graph.Value {
 	if n.cfg.NoAuth {
 		auth = "false"
 	}
-	state, _ := n.catalog.State()
+	state, _ := n.local.Catalog.State()
 	rows := [][]graph.Value{}
 	for _, x := range []Setting{
 		{Name: "browser.post_connect_cmd", Description: "Commands that Browser runs when it has connected."},
@@ -115,5 +118,18 @@ func (n *Node) clientConfig() [][]graph.Value {
 		x.Started = x.Value
 		rows = append(rows, configRow(x))
 	}
+	return rows
+}
+
+// showSettings gives the rows of SHOW SETTINGS.
+func (n *Node) showSettings(g *auth.Grants, wanted []string) [][]graph.Value {
+	var rows [][]graph.Value
+	for _, s := range n.now().Settings {
+		if len(wanted) > 0 && !slices.Contains(wanted, s.Name) || g.Set != nil && !g.Set.On("show_setting", "SETTING", s.Name) {
+			continue
+		}
+		rows = append(rows, []graph.Value{graph.String(s.Name), graph.String(s.Value), graph.Bool(s.Live), graph.String(s.Default), graph.String(s.Description), graph.String(s.Started), graph.Bool(s.Explicit), graph.String(s.Valid), graph.False})
+	}
+	admin.SortByFirst(rows)
 	return rows
 }

@@ -104,6 +104,8 @@ func TestFloorsForbid(t *testing.T) {
 		{"cypher/parser", "cypher/ast", true}, {"commit", "replication/consensus", true},
 		{"graphstore", "replication/consensus", false}, {"cypher", "graphstore", false}, {"cypher/exec", "graphstore", false}, {"graph", "graphstore", false},
 		{"replication/stream", "replication/consensus", false}, {"graphstore", "transport", false}, {"bolt", "node", false}, {"cypher/ast", "cypher/exec", false},
+		{"node/internal/session", "node/internal/replica", true}, {"node/internal/replica", "node/internal/session", false},
+		{"node/internal/httpapi", "node", false}, {"node", "internal/testing/golden", false},
 		{"region", "catalog", false}, {"newfolder", "graph", false}, {"graph", "status", false}, {"graph", "telemetry", false},
 	} {
 		if why := allowed(c.from, c.to); (why == "") != c.ok {

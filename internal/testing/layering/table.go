@@ -57,7 +57,18 @@ var places = []place{
 	{"node/internal/consistency", 6, 0},
 	{"node/internal/contention", 6, 0},
 	{"node/internal/peererr", 6, 1},
-	{"node", 6, 2},
+	{"node/internal/failure", 6, 10},
+	{"node/internal/observe", 6, 20},
+	{"node/internal/local", 6, 30},
+	{"node/internal/peer", 6, 40},
+	{"node/internal/auth", 6, 50},
+	{"node/internal/system", 6, 60},
+	{"node/internal/replica", 6, 70},
+	{"node/internal/controller", 6, 80},
+	{"node/internal/admin", 6, 90},
+	{"node/internal/session", 6, 100},
+	{"node/internal/httpapi", 6, 110},
+	{"node", 6, 200},
 
 	{"cmd", 7, 0},
 	{"cmd/graticule", 7, 2}, // its commands stand in folders below
@@ -125,6 +136,10 @@ func top(pkg string) string {
 	return first
 }
 
+func testOnly(pkg string) bool {
+	return strings.HasPrefix(pkg, "internal/testing/") || top(pkg) == "e2e" || top(pkg) == "bench"
+}
+
 // allowed tells why package from must not import package to; "" when it may.
 func allowed(from, to string) string {
 	f, ok := find(from)
@@ -136,6 +151,8 @@ func allowed(from, to string) string {
 		return to + " has no place: add a line to places in internal/testing/layering/table.go"
 	}
 	switch {
+	case testOnly(to) && !testOnly(from):
+		return "it is test support, which the product must not link"
 	case t.floor < f.floor, exceptions[[2]string{from, to}] != "":
 		return ""
 	case t.floor > f.floor:

@@ -1,0 +1,408 @@
+package admin
+
+import (
+	"context"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"graticule/catalog"
+	"graticule/cypher/ast"
+	"graticule/cypher/notice"
+	"graticule/graph"
+	"graticule/node/internal/local"
+	"graticule/node/internal/peer"
+	"graticule/node/internal/seedsource"
+	"graticule/status"
+)
+
+// databaseName and aliasName say which names databases and aliases may have.
+var (
+	databaseName = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9.-]{1,61}[A-Za-z0-9]$`)
+	aliasName    = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9._-]{0,64}$`)
+)
+
+// DatabaseNameRule says what databaseNamed holds a name to.
+const DatabaseNameRule = "a name has 3 to 63 characters (letters, digits, dots, dashes), begins with a letter, and does not begin with 'system'"
+
+func DatabaseNamed(name string) bool {
+	return databaseName.MatchString(name) && !strings.HasPrefix(strings.ToLower(name), "system")
+}
+
+// databaseLimit is how many databases a cluster may have, the system database not counted.
+const databaseLimit = 100
+
+func (a *administration) createDatabase(cmd *ast.CreateDatabase) (outcome, error) {
+	who := a.name(cmd.Name)
+	old := a.state.Database(who)
+	switch {
+	case !DatabaseNamed(who):
+		return outcome{}, status.New(status.ArgumentError, "22N05", "Database name '%s' is invalid: %s.", who, DatabaseNameRule)
+	case cmd.Composite:
+		return outcome{}, status.New(status.UnsupportedOperation, "51N26", "Composite databases are not available.")
+	case cmd.OrReplace && cmd.IfNotExists:
+		return outcome{}, status.New(status.SyntaxError, "42N14", "Failed to create the specified database '%s': cannot have both `OR REPLACE` and `IF NOT EXISTS`.", who)
+	case (old != nil || a.state.Aliases[strings.ToLower(who)] != nil) && cmd.IfNotExists:
+		return outcome{}, nil
+	case a.state.Aliases[strings.ToLower(who)] != nil:
+		return outcome{}, status.New("Neo.ClientError.Database.ExistingAliasFound", "42N11", "Failed to create the specified database '%s': An alias with this name exists.", who)
+	case old != nil && !cmd.OrReplace:
+		return outcome{}, status.New("Neo.ClientError.Database.ExistingDatabaseFound", "42N11", "Failed to create the specified database '%s': Database already exists.", who)
+	case old == nil && len(a.state.Databases) >= databaseLimit:
+		return outcome{}, status.New("Neo.ClientError.Database.DatabaseLimitReached", "51N55", "Failed to create the specified database '%s': there are %d databases, which is the limit.", who, databaseLimit)
+	}
+	seed, err := databaseOptions(cmd.Options, a.params)
+	if err != nil {
+		return outcome{}, err
+	}
+	p, s := max(a.state.Allocation.Primaries, 1), a.state.Allocation.Secondaries
+	if p, s, err = topology(cmd.Topology, a.params, p, s); err != nil {
+		return outcome{}, err
+	}
+	d, err := a.n.System.NewDatabase(a.state, who, p, s)
+	if err != nil {
+		return outcome{}, err
+	}
+	d.Language = cmd.Language
+	if seed != "" {
+		if err := a.fetchSeed(d, seed); err != nil {
+			return outcome{}, err
+		}
+	}
+	out, err := a.change(catalog.Command{CreateDatabase: d, ReplaceExisting: cmd.OrReplace})
+	out.notes, out.database, out.wait = a.cordoned(), d, cmd.Wait
+	return out, err
+}
+
+// fetchSeed has the seed of a new database fetched, once however often the command is
+// thought out.
+func (a *administration) fetchSeed(d *catalog.Database, uri string) error {
+	if old := a.step.seeded; old != nil && slices.Contains(d.Founders, old.Seeder) {
+		d.ID, d.Incarnation, d.Seeder = old.ID, old.Incarnation, old.Seeder
+		return nil
+	}
+	g := a.t.Grants()
+	limits := seedsource.Limits{Confined: !g.Set.DBMS("server_management"), Denied: g.Set.DeniedNetworks()}
+	if limits.Confined && g.Set.DeniesAllLoads() {
+		return g.MayLoad()
+	}
+	a.step.seeded = d
+	return a.n.Replicas.FetchSeed(a.ctx, a.state, d, uri, limits)
+}
+
+// databaseOptions gives the URI of the seed that the options name, "" when they
+// name none, and refuses options that nothing is done about.
+func databaseOptions(e ast.Expr, params *graph.Map) (seed string, err error) {
+	if e == nil {
+		return "", nil
+	}
+	m := literal(e, params)
+	if m.Kind() != graph.KindMap {
+		return "", status.New(status.ArgumentError, "22N00", "The OPTIONS of a database must be a map.")
+	}
+	for i := range m.AsMap().Len() {
+		switch k, v := m.AsMap().At(i); strings.ToLower(k) {
+		case "existingdata":
+			if v.Kind() != graph.KindString || !strings.EqualFold(v.AsString(), "use") {
+				return "", status.New(status.ArgumentError, "22N04", "Could not create database with specified existingData '%s'. Expected 'use'.", textOf(v))
+			}
+		case "seeduri":
+			if v.Kind() != graph.KindString || v.AsString() == "" {
+				return "", status.New(status.ArgumentError, "22N04", "Could not create database with specified seedURI '%s'. Expected a URI string.", textOf(v))
+			}
+			seed = v.AsString()
+		default:
+			return "", status.New(status.ArgumentError, "22N04", "Could not create database with unrecognised option(s): '%s'. Expected 'existingData' or 'seedURI'. Other ways of seeding and choosing a store format are not available.", k)
+		}
+	}
+	return seed, nil
+}
+
+// find finds a database by name or alias, with an error when it is not there; verb is
+// what was to be done to it.
+func (a *administration) find(t ast.Text, verb string) (*catalog.Database, error) {
+	if d := a.state.Find(a.name(t)); d != nil {
+		return d, nil
+	}
+	if strings.EqualFold(a.name(t), "system") {
+		return nil, status.New(status.UnsupportedOperation, "51N69", "The system database cannot be changed: its copies stand where the servers are.")
+	}
+	return nil, status.New(status.DatabaseNotFound, "22N51", "Failed to %s the specified database '%s': Database does not exist.", verb, a.name(t))
+}
+
+func (a *administration) alterDatabase(cmd *ast.AlterDatabase) (outcome, error) {
+	if cmd.IfExists && a.state.Find(a.name(cmd.Name)) == nil {
+		return outcome{}, nil
+	}
+	d, err := a.find(cmd.Name, "alter")
+	if err != nil {
+		return outcome{}, err
+	}
+	if len(cmd.Options) > 0 {
+		return outcome{}, status.New(status.ArgumentError, "22N04", "There is no option '%s' that could be altered.", cmd.Options[0].Key)
+	}
+	p, s, err := topology(cmd.Topology, a.params, d.Primaries, d.Secondaries)
+	if err != nil {
+		return outcome{}, err
+	}
+	x := *d
+	if cmd.Topology != nil {
+		// A server that was lost a moment ago is not known to be away, but must not be what is left.
+		if x.Voters, x.Readers, err = a.state.Allocate(d, p, s, a.n.Replicas.Silent(a.ctx, a.state)...); err != nil {
+			x.Voters, x.Readers, err = a.state.Allocate(d, p, s, a.n.Unavailable(a.state)...)
+		}
+		if err != nil {
+			return outcome{}, err
+		}
+		x.Primaries, x.Secondaries, x.Founders = p, s, nil // a server that comes back must not found the group again
+		if err := a.led(d); err != nil {
+			return outcome{}, err
+		}
+	}
+	if cmd.Access != "" {
+		x.ReadOnly = cmd.Access == "READ ONLY"
+	}
+	if cmd.Language != 0 {
+		x.Language = cmd.Language
+	}
+	out, err := a.alter(&x, cmd.Wait)
+	if cmd.Topology != nil {
+		if out.notes = a.cordoned(); p == d.Primaries && s == d.Secondaries {
+			out.notes = append(out.notes, notice.SameTopology())
+		}
+	}
+	return out, err
+}
+
+// led refuses to move copies of a database whose group has no leader: nobody could
+// hand the data over.
+func (a *administration) led(d *catalog.Database) error {
+	if state, _ := a.n.Catalog.State(); state.ByID(d.ID).ID == "" {
+		return status.New(invalidServer, "51N49", "The copies of database '%s' cannot be moved in the transaction that makes it. Commit it first.", d.Name)
+	}
+	until := time.Now().Add(local.ElectionPatience)
+	for !d.Offline && a.n.Replicas.MembersOf(a.ctx, d) == nil {
+		if time.Now().After(until) {
+			return status.New(invalidServer, "51N49", "The copies of database '%s' cannot be moved: it has no leader now, for too many of its primaries are away.", d.Name)
+		}
+		if !local.Sleep(a.ctx, local.DutyInterval) {
+			return context.Cause(a.ctx)
+		}
+	}
+	return nil
+}
+
+func (a *administration) alter(x *catalog.Database, w ast.Wait) (outcome, error) {
+	out, err := a.change(catalog.Command{AlterDatabase: x})
+	out.database, out.wait = x, w
+	return out, err
+}
+
+func (a *administration) setOffline(t ast.Text, w ast.Wait, offline bool) (outcome, error) {
+	verb := "start"
+	if offline {
+		verb = "stop"
+	}
+	d, err := a.find(t, verb)
+	if err != nil {
+		return outcome{}, err
+	}
+	x := *d
+	x.Offline = offline
+	return a.alter(&x, w)
+}
+
+func (a *administration) dropDatabase(cmd *ast.DropDatabase) (outcome, error) {
+	d := a.state.Database(a.name(cmd.Name))
+	switch {
+	case d == nil && a.state.Aliases[strings.ToLower(a.name(cmd.Name))] != nil:
+		return outcome{}, status.New(status.DatabaseNotFound, "22N51", "Failed to delete the specified database '%s': it is an alias. Drop the database by its own name.", a.name(cmd.Name))
+	case d == nil && cmd.IfExists:
+		return outcome{}, nil
+	case d == nil:
+		_, err := a.find(cmd.Name, "delete")
+		return outcome{}, err
+	case cmd.Dump:
+		return outcome{}, status.New(status.UnsupportedOperation, "51N26", "DUMP DATA is not available: make a backup with 'graticule backup %s' first.", d.Name)
+	}
+	aliases := a.state.AliasesOf(d.Name)
+	if len(aliases) > 0 && !cmd.Cascade {
+		return outcome{}, status.New("Neo.DatabaseError.Statement.ExecutionFailed", "42N82", "Failed to delete the specified database '%s': Database has one or more aliases. Drop the aliases '%s' before dropping the database, or add CASCADE ALIASES.", d.Name, strings.Join(aliases, "', '"))
+	}
+	out, err := a.change(catalog.Command{DropDatabase: d.Name, DropAliases: aliases})
+	out.database, out.wait = d, cmd.Wait
+	return out, err
+}
+
+func (a *administration) createAlias(cmd *ast.CreateAlias) (outcome, error) {
+	who := a.name(cmd.Name)
+	old := a.state.Aliases[strings.ToLower(who)]
+	switch {
+	case !aliasName.MatchString(who) || strings.HasPrefix(strings.ToLower(who), "system"):
+		return outcome{}, status.New(status.ArgumentError, "22N05", "Alias name '%s' is invalid: a name has 1 to 65 characters (letters, digits, dots, dashes, underscores), begins with a letter, and does not begin with 'system'.", who)
+	case cmd.Remote:
+		return outcome{}, status.New(status.UnsupportedOperation, "51N26", "Aliases of databases in other clusters are not available.")
+	case cmd.OrReplace && cmd.IfNotExists:
+		return outcome{}, status.New(status.SyntaxError, "42N14", "Failed to create the specified database alias '%s': cannot have both `OR REPLACE` and `IF NOT EXISTS`.", who)
+	case cmd.IfNotExists && (old != nil || a.state.Database(who) != nil):
+		return outcome{}, nil
+	case a.state.Database(who) != nil:
+		return outcome{}, status.New("Neo.ClientError.Database.ExistingDatabaseFound", "42N11", "Failed to create the specified database alias '%s': Database exists with that name.", who)
+	case old != nil && !cmd.OrReplace:
+		return outcome{}, status.New("Neo.ClientError.Database.ExistingAliasFound", "42N11", "Failed to create the specified database alias '%s': Database alias already exists.", who)
+	}
+	return a.putAlias("create", &catalog.Alias{Name: strings.ToLower(who)}, &cmd.Target, cmd.Properties)
+}
+
+// putAlias completes an alias and writes it.
+func (a *administration) putAlias(verb string, alias *catalog.Alias, target *ast.Text, properties ast.Expr) (outcome, error) {
+	if target != nil {
+		d := a.state.Database(a.name(*target))
+		switch {
+		case a.state.Aliases[strings.ToLower(a.name(*target))] != nil:
+			return outcome{}, status.New(status.DatabaseNotFound, "22N51", "Failed to %s the specified database alias '%s': Target database '%s' is an alias itself.", verb, alias.Name, a.name(*target))
+		case d == nil:
+			return outcome{}, status.New(status.DatabaseNotFound, "22N51", "Failed to %s the specified database alias '%s': Target database '%s' does not exist.", verb, alias.Name, a.name(*target))
+		}
+		alias.Target = d.Name
+	}
+	if properties != nil {
+		v := literal(properties, a.params)
+		if v.Kind() != graph.KindMap {
+			return outcome{}, status.New(status.ArgumentError, "22N00", "The PROPERTIES of an alias must be a map.")
+		}
+		alias.Properties = peer.Encoding.Append(nil, v)
+	}
+	return a.change(catalog.Command{PutAlias: alias})
+}
+
+func (a *administration) alterAlias(cmd *ast.AlterAlias) (outcome, error) {
+	old := a.state.Aliases[strings.ToLower(a.name(cmd.Name))]
+	switch {
+	case old == nil && cmd.IfExists:
+		return outcome{}, nil
+	case old == nil:
+		return outcome{}, status.New(status.DatabaseNotFound, "22N51", "Failed to alter the specified database alias '%s': Database alias does not exist.", a.name(cmd.Name))
+	case cmd.Remote:
+		return outcome{}, status.New(status.UnsupportedOperation, "51N26", "Aliases of databases in other clusters are not available.")
+	}
+	alias := *old
+	return a.putAlias("alter", &alias, cmd.Target, cmd.Properties)
+}
+
+func (a *administration) dropAlias(cmd *ast.DropAlias) (outcome, error) {
+	who := a.name(cmd.Name)
+	switch {
+	case a.state.Aliases[strings.ToLower(who)] != nil:
+		return a.change(catalog.Command{DropAliases: []string{who}})
+	case cmd.IfExists:
+		return outcome{}, nil
+	}
+	return outcome{}, status.New(status.DatabaseNotFound, "22N51", "Failed to delete the specified database alias '%s': Database alias does not exist.", who)
+}
+
+// Topology limits of one database.
+const (
+	primariesMax   = 11
+	secondariesMax = 20
+)
+
+func topology(t *ast.Topology, params *graph.Map, p, s int) (int, int, error) {
+	if t == nil {
+		return p, s, nil
+	}
+	number := func(e ast.Expr, low, high int, code, what string) (int, error) {
+		v := literal(e, params)
+		if v.Kind() != graph.KindInt || v.AsInt() < int64(low) || v.AsInt() > int64(high) {
+			return 0, status.New(status.ArgumentError, code, "A topology has %d to %d %s, not %s.", low, high, what, textOf(v))
+		}
+		return int(v.AsInt()), nil
+	}
+	var err error
+	if t.Primaries != nil {
+		if p, err = number(t.Primaries, 1, primariesMax, "51N52", "primaries"); err != nil {
+			return 0, 0, err
+		}
+	}
+	if t.Secondaries == nil {
+		return p, 0, nil
+	}
+	s, err = number(t.Secondaries, 0, secondariesMax, "51N53", "secondaries")
+	return p, s, err
+}
+
+// wait waits until all servers have brought a database to what is wanted, or have closed
+// it when it was dropped. For that the transaction has to commit, as in Neo4j; what comes
+// after is in one of its own.
+func (c *commander) wait(ctx context.Context, d *catalog.Database, w ast.Wait) ([]arrival, error) {
+	n := c.n
+	if c.t.Draft() != nil {
+		if err := c.t.Draft().commit(ctx, c); err != nil {
+			return nil, adminFailure(err)
+		}
+	}
+	limit := 300 * time.Second
+	if w.Seconds > 0 {
+		limit = time.Duration(w.Seconds) * time.Second
+	}
+	until := time.Now().Add(limit)
+	for {
+		state, _ := n.Catalog.State()
+		now := state.ByID(d.ID)
+		if now.ID != "" {
+			d = now
+		}
+		st := n.Replicas.Statuses(ctx)
+		var arrivals []arrival
+		all := true
+		for _, h := range d.Holders() {
+			c, open := st[h][d.ID]
+			ok := !open
+			if now.ID != "" && !d.Offline {
+				ok = c.Applied > 0 && !c.Copying.Active // it has at least the first state
+			}
+			all = all && ok
+			a := arrival{name: h, answers: st[h] != nil, there: ok}
+			if srv := state.Servers[h]; srv != nil {
+				a.name, a.address = srv.Name, srv.Bolt
+			}
+			arrivals = append(arrivals, a)
+		}
+		if all || time.Now().After(until) {
+			return arrivals, nil
+		}
+		if !local.Sleep(ctx, local.DutyInterval) {
+			return nil, context.Cause(ctx)
+		}
+	}
+}
+
+// arrival tells whether a server has done what WAIT waits for.
+type arrival struct {
+	name, address  string
+	answers, there bool
+}
+
+// tell adds to the outcome of a command what WAIT waited for: rows, or since Cypher 25 notifications.
+func (o *outcome) tell(arrivals []arrival, version int) {
+	if version < 25 {
+		o.columns = []string{"address", "state", "message", "success"}
+	}
+	for _, a := range arrivals {
+		text, message := "CaughtUp", "caught up"
+		if !a.there {
+			text, message = "CatchingUp", "still catching up"
+		}
+		switch {
+		case version < 25:
+			o.rows = append(o.rows, []graph.Value{textOrNull(a.address), graph.String(text), graph.String(message), graph.Bool(a.there)})
+		case a.there:
+			o.notes = append(o.notes, notice.ServerCaughtUp(a.name, a.address))
+		case a.answers:
+			o.notes = append(o.notes, notice.ServerCatchingUp(a.name, a.address))
+		default:
+			o.notes = append(o.notes, notice.ServerNotAvailable(a.name))
+		}
+	}
+}

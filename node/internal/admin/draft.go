@@ -1,0 +1,197 @@
+package admin
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"time"
+
+	"graticule/catalog"
+	"graticule/graph"
+	"graticule/node/internal/failure"
+	"graticule/node/internal/local"
+	"graticule/node/internal/peer"
+	"graticule/status"
+)
+
+// Draft is what a transaction has done to the system database: commands that take
+// effect together when it commits, and that only the transaction sees until then. It is
+// thought out on one state of the catalog, and anew on a later one when others have
+// changed it meanwhile. The zero value is ready.
+type Draft struct {
+	steps   []*step
+	command catalog.Command // of all steps
+	before  *catalog.State
+	basis   uint64         // position of that state
+	state   *catalog.State // after the command
+}
+
+// step is one command of a client. It may be thought out several times.
+type step struct {
+	think func(*administration) (outcome, error)
+	out   outcome
+	told  bool // the client has seen the outcome
+
+	// What takes long is done once.
+	hash   string            // of the password it sets
+	seeded *catalog.Database // whose seed is fetched
+}
+
+// administration is the attempt to carry out one command on what the catalog
+// holds now.
+type administration struct {
+	*commander
+	ctx     context.Context
+	step    *step
+	params  *graph.Map
+	version int // of the command's language
+	state   *catalog.State
+	command catalog.Command // that makes the changes
+}
+
+// How often commands that were thought out on an old state are thought out again.
+const (
+	rethinkMax   = 100
+	rethinkPause = 20 * time.Millisecond
+)
+
+// draftMax bounds the bytes of what a transaction changes: they are one question to
+// the leader, in a longer form.
+const draftMax = peer.CallMax / 2
+
+// carryOut thinks a command out. Its changes are made at once or, in an explicit
+// transaction, with the commit.
+func (c *commander) carryOut(ctx context.Context, think func(*administration) (outcome, error)) (outcome, error) {
+	c.n.System.CatchUp(ctx)
+	d, s := c.t.Draft(), &step{think: think}
+	if d == nil {
+		d = &Draft{}
+	}
+	err := d.renew(ctx, c)
+	if err == nil {
+		err = d.add(ctx, c, s)
+	}
+	if err == nil && c.t.Draft() == nil {
+		err = d.commit(ctx, c)
+	}
+	if err != nil {
+		return outcome{}, adminFailure(err)
+	}
+	s.told = true
+	c.t.DisableReplay() // what would run again must not be done twice
+	return s.out, nil
+}
+
+// add does one more step on the state at hand.
+func (d *Draft) add(ctx context.Context, c *commander, s *step) error {
+	a := &administration{commander: c, ctx: ctx, step: s, state: d.state}
+	out, err := s.think(a)
+	if err != nil {
+		return err
+	}
+	next := d.state
+	if !a.command.IsZero() {
+		if next, err = next.After(a.command, time.Now()); err != nil {
+			return err
+		}
+	}
+	switch {
+	case !s.told:
+		err = c.t.TakeMemory(int64(len(a.command.Encode())))
+	case !out.same(s.out):
+		err = failure.ErrSeenOtherwise
+	}
+	if err != nil {
+		return err
+	}
+	d.steps, d.command, d.state, s.out = append(d.steps, s), d.command.Then(a.command), next, out
+	return nil
+}
+
+// renew does the steps on the newest state, unless nobody has changed it since they
+// were done.
+func (d *Draft) renew(ctx context.Context, c *commander) error {
+	state, position := c.n.Catalog.Basis()
+	if len(d.steps) > 0 && state == d.before {
+		return nil
+	}
+	again := Draft{before: state, basis: position, state: state}
+	for _, s := range d.steps {
+		if err := again.add(ctx, c, s); err != nil && s.told {
+			return status.New(status.Outdated, "50N42", "Another administration command has changed what this transaction is about; nothing was done. Run it again.")
+		} else if err != nil {
+			return err
+		}
+	}
+	*d = again
+	return nil
+}
+
+// commit makes the changes of all steps at once, and begins anew.
+func (d *Draft) commit(ctx context.Context, c *commander) error {
+	if len(d.steps) == 0 {
+		return nil
+	}
+	for range rethinkMax {
+		err := d.renew(ctx, c)
+		if err == nil {
+			err = d.propose(ctx, c.n, c.t)
+		}
+		if err == nil {
+			*d = Draft{}
+			return nil
+		}
+		if !errors.Is(err, catalog.ErrChanged) {
+			return err
+		}
+		if !local.Sleep(ctx, rethinkPause) {
+			return context.Cause(ctx)
+		}
+	}
+	return catalog.ErrChanged
+}
+
+// propose sends the changes to the leader, if there are any, and notes how far the
+// bookmark of the transaction must go.
+func (d *Draft) propose(ctx context.Context, n *Service, t Caller) error {
+	t.SetSystemPosition(n.Catalog.Applied())
+	if d.command.IsZero() {
+		return nil
+	}
+	c := d.command
+	c.Basis = d.basis
+	if size := len(c.Encode()); size > draftMax {
+		return status.New(status.TransactionOutOfMemory, "51N71", "The administration commands of the transaction take %d MiB, more than the limit of %d MiB. Commit them in parts.", size>>20, draftMax>>20)
+	}
+	index, err := n.System.Submit(context.WithoutCancel(ctx), c) // it may be made whatever ends the transaction now
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, local.OwnPatience)
+	defer cancel()
+	_ = n.Catalog.WaitApplied(ctx, index) // the change holds without it
+	at := n.Catalog.Applied()
+	at.Index = max(at.Index, index)
+	t.SetSystemPosition(at)
+	return nil
+}
+
+// view gives the catalog as the transaction sees it: with its own changes.
+func (c *commander) view() *catalog.State {
+	if d := c.t.Draft(); d != nil && len(d.steps) > 0 {
+		return d.state
+	}
+	state, _ := c.n.Catalog.State()
+	return state
+}
+
+// same tells whether a client was told the same.
+func (o outcome) same(p outcome) bool {
+	encoded := func(o outcome) (b []byte) {
+		for _, row := range o.rows {
+			b = peer.Encoding.Append(b, graph.List(row))
+		}
+		return b
+	}
+	return o.updates == p.updates && bytes.Equal(encoded(o), encoded(p))
+}

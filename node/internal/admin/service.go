@@ -1,0 +1,66 @@
+package admin
+
+import (
+	"context"
+
+	"graticule/catalog"
+	"graticule/graph"
+	"graticule/node/internal/auth"
+	"graticule/node/internal/local"
+	"graticule/node/internal/peer"
+	"graticule/node/internal/replica"
+	"graticule/node/internal/seedsource"
+)
+
+// Service executes administration commands.
+type Service struct {
+	Deps
+}
+
+// Deps is what a Service needs from the rest of the server. It is set once, before first use.
+type Deps struct {
+	*local.Resources
+	Peers        Peers
+	Auth         Auth
+	System       System
+	Replicas     Replicas
+	ShowSettings func(g *auth.Grants, wanted []string) [][]graph.Value
+	Config       Config
+}
+
+// Peers is the part of peer.RPC that this package calls.
+type Peers interface {
+	Answer(ctx context.Context, req peer.Request) (any, error)
+	Call(ctx context.Context, server string, req peer.Request, out any) error
+}
+
+// Auth is the part of auth.Authenticator that this package calls.
+type Auth interface {
+	DatabaseOf(name string, g *auth.Grants) (*catalog.Database, error)
+	VerifyPassword(hash string, password string) bool
+}
+
+// System is the part of system.Database that this package calls.
+type System interface {
+	CatchUp(ctx context.Context)
+	EnablesFree(s *catalog.State) bool
+	NewDatabase(s *catalog.State, name string, primaries int, secondaries int) (*catalog.Database, error)
+	Submit(ctx context.Context, c catalog.Command) (uint64, error)
+}
+
+// Replicas is the part of replica.Set that this package calls.
+type Replicas interface {
+	ChecksumOf(ctx context.Context, server string, database string, want replica.ChecksumRequest) (sum string, err error)
+	FetchSeed(ctx context.Context, s *catalog.State, d *catalog.Database, uri string, limits seedsource.Limits) error
+	HaltSecondary(name string, on bool) ([][]graph.Value, error)
+	MarkChecksum(ctx context.Context, def *catalog.Database) (index uint64, err error)
+	MembersOf(ctx context.Context, d *catalog.Database) []string
+	Silent(ctx context.Context, s *catalog.State) []string
+	StageAt(ctx context.Context, server string, database string, payload []byte) error
+	Statuses(ctx context.Context) map[string]map[string]replica.Status
+}
+
+// Config holds the settings that are fixed at startup; node.Config documents them.
+type Config struct {
+	LoginsPasswordMin int
+}

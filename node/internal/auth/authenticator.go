@@ -1,0 +1,30 @@
+package auth
+
+import (
+	"sync"
+	"time"
+
+	"graticule/catalog"
+	"graticule/node/internal/local"
+)
+
+// Authenticator authenticates users and caches their grants.
+type Authenticator struct {
+	Deps
+
+	verify catalog.Verifier
+	locks  Lockout
+	grants sync.Map // what users may do, by name: *grants
+}
+
+// Deps is what an Authenticator needs from the rest of the server. It is set once, before first use.
+type Deps struct {
+	*local.Resources
+	Config Config
+}
+
+// Config holds the settings that are fixed at startup; node.Config documents them.
+type Config struct {
+	LoginsFailuresMax int
+	LoginsLockTime    time.Duration
+}

@@ -1,0 +1,127 @@
+package auth
+
+import (
+	"maps"
+	"net"
+	"sync"
+	"time"
+
+	"graticule/catalog"
+	"graticule/status"
+)
+
+const lockedMax = 10_000 // users and addresses whose failed logins are remembered
+
+// Lockout counts failed logins by user and address.
+type Lockout struct {
+	limits lockoutLimits
+	mu     sync.Mutex
+	failed map[string]failures
+}
+
+type failures struct {
+	n    int
+	last time.Time
+}
+
+func (l *Lockout) locked(key string) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	f := l.failed[key]
+	return l.enough(f) && time.Since(f.last) < l.limits.LockTime
+}
+
+// enough tells whether somebody failed so often that they are locked out for a while.
+func (l *Lockout) enough(f failures) bool {
+	return l.limits.FailuresMax > 0 && f.n >= l.limits.FailuresMax
+}
+
+// fail counts a failure. Only a good login begins anew (see reset): who was locked out
+// and guesses on has one guess in each lock time.
+// It tells whether that has locked them out, and only the first time.
+func (l *Lockout) fail(key string) (locked bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.failed == nil {
+		l.failed = map[string]failures{}
+	}
+	if len(l.failed) >= lockedMax {
+		l.forget()
+	}
+	n := l.failed[key].n + 1
+	l.failed[key] = failures{n, time.Now()}
+	return n == l.limits.FailuresMax
+}
+
+// forget drops those whose time is over, and where that helps little others that
+// lock nobody out: a flood of names must not set a locked one free.
+func (l *Lockout) forget() {
+	maps.DeleteFunc(l.failed, func(_ string, f failures) bool { return time.Since(f.last) >= l.limits.LockTime })
+	if len(l.failed) >= lockedMax/2 {
+		maps.DeleteFunc(l.failed, func(_ string, f failures) bool { return !l.enough(f) })
+	}
+	if len(l.failed) >= lockedMax {
+		clear(l.failed)
+	}
+}
+
+func (l *Lockout) reset(key string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	delete(l.failed, key)
+}
+
+// Authenticate checks the password of a user who connects from an address.
+func (n *Authenticator) Authenticate(name, password, client string) (*catalog.User, error) {
+	host, _, err := net.SplitHostPort(client)
+	if err != nil {
+		host = client
+	}
+	key := name + "\x00" + host
+	if n.locks.locked(key) {
+		return nil, tooManyFailures()
+	}
+	state, _ := n.Catalog.State()
+	u := state.Users[name]
+	hash := ""
+	if u != nil {
+		hash = u.Hash
+	}
+	if !n.verify.Verify(hash, password) || u.Suspended {
+		if n.locks.fail(key) {
+			n.Log.Warn("a user is locked out for a while after failed logins", "user", name, "client", host, "failures", n.Config.LoginsFailuresMax)
+		}
+		return nil, unauthorized()
+	}
+	if n.locks.locked(key) { // one of many guesses made at once
+		return nil, tooManyFailures()
+	}
+	n.locks.reset(key)
+	return u, nil
+}
+
+// Init applies the limits on failed logins.
+func (n *Authenticator) Init() {
+	n.locks.limits = lockoutLimits{FailuresMax: n.Config.LoginsFailuresMax, LockTime: n.Config.LoginsLockTime}
+}
+
+type lockoutLimits struct {
+	FailuresMax int
+	LockTime    time.Duration
+}
+
+// VerifyPassword reports whether a password has the hash, without counting as a login.
+func (n *Authenticator) VerifyPassword(hash, password string) bool {
+	return n.verify.Verify(hash, password)
+}
+
+// ClearCache forgets the logins that were verified.
+func (n *Authenticator) ClearCache() { n.verify.Forget() }
+
+func unauthorized() error {
+	return status.New(status.Unauthorized, "42NFF", "The client is unauthorized due to authentication failure.")
+}
+
+func tooManyFailures() error {
+	return status.New(status.AuthenticationRateLimit, "42NFF", "The client has provided incorrect authentication details too many times in a row.")
+}

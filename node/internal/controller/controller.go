@@ -1,0 +1,53 @@
+package controller
+
+import (
+	"context"
+
+	"graticule/catalog"
+	"graticule/node/internal/local"
+	"graticule/node/internal/peer"
+	"graticule/node/internal/replica"
+	"graticule/replication/consensus"
+)
+
+// Controller reconciles the cluster while this server leads the system database.
+type Controller struct {
+	Deps
+}
+
+// Deps is what a Controller needs from the rest of the server. It is set once, before first use.
+type Deps struct {
+	*local.Resources
+	Peers    Peers
+	System   System
+	Replicas Replicas
+	Config   Config
+}
+
+// Peers is the part of peer.RPC that this package calls.
+type Peers interface {
+	Call(ctx context.Context, server string, req peer.Request, out any) error
+}
+
+// System is the part of system.Database that this package calls.
+type System interface {
+	Change(ctx context.Context, c catalog.Command) error
+	NewDatabase(s *catalog.State, name string, primaries int, secondaries int) (*catalog.Database, error)
+	Group() *consensus.Group
+}
+
+// Replicas is the part of replica.Set that this package calls.
+type Replicas interface {
+	LocalStatus() map[string]replica.Status
+	MembersOf(ctx context.Context, d *catalog.Database) []string
+}
+
+// Config holds the settings that are fixed at startup; node.Config documents them.
+type Config struct {
+	DefaultDatabase    string
+	DefaultPrimaries   int
+	DefaultSecondaries int
+	FoundingPrimaries  int
+	Password           string
+	User               string
+}

@@ -1,0 +1,47 @@
+package httpapi
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+)
+
+// serveBackup writes a database as it stands on this server (docs/format/backup.md),
+// with everything that was committed before. With `?stale=true` it does not ask a
+// leader: for databases that have none any more.
+func (n *Server) serveBackup(w http.ResponseWriter, r *http.Request) {
+	state, _ := n.Catalog.State()
+	def := state.Find(r.PathValue("database"))
+	if def == nil {
+		http.Error(w, fmt.Sprintf("There is no database %q here to back up.", r.PathValue("database")), http.StatusNotFound)
+		return
+	}
+	d := n.Replicas.Get(def.ID)
+	if d == nil {
+		var holders []string
+		for _, id := range def.Holders() {
+			holders = append(holders, state.Servers[id].HTTP)
+		}
+		http.Error(w, fmt.Sprintf("This server has no open copy of database %q. Ask one of %s.", def.Name, strings.Join(holders, ", ")), http.StatusMisdirectedRequest)
+		return
+	}
+	if err := d.AwaitLoaded(r.Context()); err != nil {
+		http.Error(w, err.Error(), http.StatusServiceUnavailable)
+		return
+	}
+	if r.FormValue("stale") != "true" {
+		if err := d.AwaitNow(r.Context()); err != nil {
+			http.Error(w, fmt.Sprintf("It is not known whether this copy has all commits of database %q (%v). Try again, or take it as it is: graticule backup --stale, or ?stale=true.", def.Name, err), http.StatusServiceUnavailable)
+			return
+		}
+	}
+	began, err := d.WriteBackup(w)
+	switch {
+	case err == nil:
+	case !began:
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+	default:
+		n.Log.Warn("a backup ended early", "database", def.Name, "error", err)
+		panic(http.ErrAbortHandler) // the client must not take what it has for the end
+	}
+}

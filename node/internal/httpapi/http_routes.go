@@ -1,0 +1,133 @@
+package httpapi
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+
+	"graticule/node/internal/auth"
+	"graticule/node/internal/failure"
+	"graticule/status"
+)
+
+// httpRoute is one route of the HTTP and HTTPS ports.
+type httpRoute struct {
+	Pattern string
+	access  httpAccess
+	serve   http.HandlerFunc
+}
+
+// httpAccess wraps a handler in the check of who may call it.
+type httpAccess func(http.Handler) http.Handler
+
+// probeRoutes answer under any host name, because orchestrators and load balancers send names of their own.
+func (n *Server) probeRoutes() []httpRoute {
+	return []httpRoute{
+		{"GET /live", public, serveLive},
+		{"GET /ready", public, n.serveReady},
+		{"GET /db/{database}/cluster/{question}", n.statusReaders(mayAccessDatabase), n.clusterEndpoint},
+	}
+}
+
+// Routes lists every route with its access rule.
+func (n *Server) Routes() []httpRoute {
+	return append(n.probeRoutes(), []httpRoute{
+		{"GET /{$}", public, n.serveDiscovery},
+		{"GET /dbms/cluster/status", n.statusReaders(anyUser), n.allCopies}, // filtered by database
+		{"GET /metrics", n.users(anyUser), n.MetricsHandler().ServeHTTP},    // filtered by database
+		{"GET /db/{database}/backup", n.users(mayBackUp), n.serveBackup},
+		{"GET /traces", n.users(mayReadTraces), n.listTraces},
+		{"GET /traces/{id}", n.users(mayReadTraces), n.showTrace},
+		{"/db/{database}/query/v2", n.perStatement, n.Query.ServeHTTP},
+		{"/db/{database}/query/v2/", n.perStatement, n.Query.ServeHTTP},
+		{"/db/{database}/tx", n.perStatement, n.Query.ServeHTTP},
+		{"/db/{database}/tx/", n.perStatement, n.Query.ServeHTTP},
+	}...)
+}
+
+// Handler serves httpRoutes.
+func (n *Server) Handler() http.Handler {
+	mux := http.NewServeMux()
+	for _, route := range n.Routes() {
+		mux.Handle(route.Pattern, route.access(route.serve))
+	}
+	probes := map[string]bool{}
+	for _, route := range n.probeRoutes() {
+		probes[route.Pattern] = true
+	}
+	anyHost := SharedWith(n.Config.OriginAllowed(), mux)
+	ownHosts := OnlyHosts(n.Config.HostsAllowed(), anyHost)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if _, pattern := mux.Handler(r); probes[pattern] {
+			anyHost.ServeHTTP(w, r)
+		} else {
+			ownHosts.ServeHTTP(w, r)
+		}
+	})
+}
+
+// public admits everybody, also while the server starts.
+func public(h http.Handler) http.Handler { return h }
+
+// perStatement is for handlers that log in to a session, which authorizes each statement as it does for Bolt.
+func (n *Server) perStatement(h http.Handler) http.Handler { return n.whenReady(h) }
+
+// permission refuses a request that a user's privileges do not allow.
+type permission func(*auth.Grants, *http.Request) error
+
+// statusReaders is users, unless load balancers may ask without a login.
+func (n *Server) statusReaders(may permission) httpAccess {
+	if n.Config.OpenStatus {
+		return n.whenReady
+	}
+	return n.users(may)
+}
+
+// users admits those who log in with a password that has not expired and have a permission.
+func (n *Server) users(may permission) httpAccess {
+	if n.Config.NoAuth {
+		return n.whenReady
+	}
+	return func(h http.Handler) http.Handler {
+		return n.whenReady(n.Query.LoggedIn(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			user, _, _ := r.BasicAuth()
+			g, err := n.Auth.Grants(user)
+			if err == nil && g.User.ChangeRequired {
+				err = status.New(status.CredentialsExpired, "42NFF", "The password must be changed first: run "+
+					"ALTER CURRENT USER SET PASSWORD FROM 'current password' TO 'new password' on the system database.")
+			}
+			if err == nil {
+				err = may(g, r)
+			}
+			if err != nil {
+				writeForbidden(w, failure.Of(err))
+				return
+			}
+			h.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), grantsKey{}, g)))
+		})))
+	}
+}
+
+func writeForbidden(w http.ResponseWriter, e *status.Error) {
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(http.StatusForbidden)
+	_ = json.NewEncoder(w).Encode(map[string]any{"errors": []map[string]string{{"code": e.Code, "message": e.Message}}})
+}
+
+type grantsKey struct{}
+
+// mayMonitor reports whether the caller of an admitted request may see the status and metrics of a database.
+func mayMonitor(r *http.Request, database string) bool {
+	g, loggedIn := r.Context().Value(grantsKey{}).(*auth.Grants)
+	return !loggedIn || g.MayMonitor(database) == nil
+}
+
+func anyUser(*auth.Grants, *http.Request) error { return nil }
+
+func mayAccessDatabase(g *auth.Grants, r *http.Request) error {
+	return g.MayMonitor(r.PathValue("database"))
+}
+
+func mayBackUp(g *auth.Grants, r *http.Request) error { return g.MayBackUp(r.PathValue("database")) }
+
+func mayReadTraces(g *auth.Grants, _ *http.Request) error { return g.MayReadTraces() }

@@ -1,0 +1,61 @@
+package httpapi
+
+import (
+	"context"
+	"net/http"
+
+	"graticule/node/internal/auth"
+	"graticule/node/internal/local"
+	"graticule/node/internal/peer"
+	"graticule/node/internal/replica"
+	"graticule/queryapi"
+	"graticule/replication/consensus"
+)
+
+// Server handles HTTP requests.
+type Server struct {
+	Deps
+
+	Query *queryapi.API
+}
+
+// Deps is what a Server needs from the rest of the server. It is set once, before first use.
+type Deps struct {
+	*local.Resources
+	Peers          Peers
+	Auth           Auth
+	System         System
+	Replicas       Replicas
+	MetricsHandler func() http.Handler
+	Config         Config
+}
+
+// Peers is the part of peer.RPC that this package calls.
+type Peers interface {
+	Call(ctx context.Context, server string, req peer.Request, out any) error
+}
+
+// Auth is the part of auth.Authenticator that this package calls.
+type Auth interface {
+	Grants(name string) (*auth.Grants, error)
+}
+
+// System is the part of system.Database that this package calls.
+type System interface {
+	Group() *consensus.Group
+}
+
+// Replicas is the part of replica.Set that this package calls.
+type Replicas interface {
+	Get(id string) *replica.Replica
+}
+
+// Config holds the settings that are fixed at startup; node.Config documents them.
+type Config struct {
+	BoltAdvertised string
+	HTTPAdvertised string
+	HostsAllowed   func() []string
+	NoAuth         bool
+	OpenStatus     bool
+	OriginAllowed  func() string
+}

@@ -1,0 +1,37 @@
+package local
+
+import (
+	"log/slog"
+	"sync/atomic"
+	"time"
+
+	"graticule/catalog"
+	"graticule/internal/room"
+	"graticule/node/internal/observe"
+	"graticule/node/internal/peerauth"
+	"graticule/region"
+	"graticule/replication/consensus"
+	"graticule/telemetry"
+	"graticule/transport"
+)
+
+// Resources are what a server opens once and all its components use. The start steps of package node fill the fields
+// in order, each before the first goroutine that reads it starts.
+type Resources struct {
+	ConfiguredName string // as configured
+	DataDir        string
+	EmulatedRTT    map[string]time.Duration // added on purpose, by cluster address
+	Log            *slog.Logger
+	ID             string // UUID
+	Traces         *telemetry.Telemetry
+	Metrics        observe.Metrics
+	Room           *room.Watch
+	Network        *transport.Endpoint
+	Members        *region.Directory
+	Logs           *consensus.LogDB
+	Heartbeats     *consensus.Heartbeats
+	Catalog        *catalog.Machine
+	Ready          atomic.Bool
+	Dropped        atomic.Bool // a peer said so: a server dropped while it was down receives no more of the catalog
+	Gate           peerauth.Gate
+}

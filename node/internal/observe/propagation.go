@@ -1,0 +1,24 @@
+package observe
+
+import (
+	"context"
+
+	"graticule/telemetry"
+)
+
+// SpanIDs gives the trace id and the span id that ctx carries to another server, nil for none.
+func SpanIDs(ctx context.Context) []byte {
+	trace, span := telemetry.Carried(ctx)
+	if trace == [16]byte{} {
+		return nil
+	}
+	return append(trace[:], span[:]...)
+}
+
+// WithSpan is ctx with the span of another server that spanIDs gave there.
+func WithSpan(ctx context.Context, ids []byte) context.Context {
+	if len(ids) != 24 {
+		return ctx
+	}
+	return telemetry.Remote(ctx, [16]byte(ids), [8]byte(ids[16:]))
+}

@@ -1,0 +1,46 @@
+package replica
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"time"
+
+	"graticule/node/internal/local"
+	"graticule/replication/backup"
+)
+
+// backupWait is how long a backup waits for this copy to have what the leader had
+// when it was asked for.
+const backupWait = time.Minute
+
+// AwaitNow waits until this copy has everything that is committed now.
+func (d *Replica) AwaitNow(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, backupWait)
+	defer cancel()
+	return d.Current(ctx)
+}
+
+// WriteBackup writes this copy to a client; began tells whether the answer has begun.
+func (d *Replica) WriteBackup(w http.ResponseWriter) (began bool, err error) {
+	tmp, err := os.MkdirTemp(d.n.Path(local.Checkpoints), "backup-")
+	if err != nil {
+		return false, fmt.Errorf("make checkpoint folder: %w", err)
+	}
+	defer os.RemoveAll(tmp)
+	dir := filepath.Join(tmp, "checkpoint")
+	at, err := d.Store.Checkpoint(dir)
+	if err != nil {
+		return false, err
+	}
+	m := backup.Meta{Database: d.Def.Name, ID: d.Def.ID, Position: at, Time: time.Unix(0, d.Store.AppliedTime()).UTC(), Version: local.Version}
+	w.Header().Set("Content-Type", "application/octet-stream")
+	w.Header().Set("Content-Disposition", fmt.Sprintf("attachment; filename=%q", m.FileName(time.Now())))
+	if err := backup.Write(w, m, dir); err != nil {
+		return true, err
+	}
+	d.n.Metrics.Backups.WithLabelValues(d.Def.Name).SetToCurrentTime()
+	return true, nil
+}

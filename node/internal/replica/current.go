@@ -1,0 +1,58 @@
+package replica
+
+import (
+	"context"
+	"time"
+
+	"graticule/commit"
+	"graticule/node/internal/failure"
+	"graticule/node/internal/local"
+	"graticule/node/internal/observe"
+	"graticule/node/internal/peer"
+)
+
+// Current waits until this copy has all that was committed before the call.
+func (d *Replica) Current(ctx context.Context) (err error) {
+	ctx, w := observe.StartWait(ctx, d.n.Traces, observe.ForLeader)
+	defer func() { w.End(err) }()
+	for began := time.Now(); ; d.forgetLeader() {
+		index, err := d.askCurrent(ctx)
+		if err == nil {
+			return d.n.WaitApplied(ctx, d.Store, index)
+		}
+		if d.hopeless(ctx, began) {
+			return failure.ErrNoLeader
+		}
+		if !local.Sleep(ctx, 50*time.Millisecond) {
+			return context.Cause(ctx)
+		}
+	}
+}
+
+func (d *Replica) askCurrent(ctx context.Context) (index uint64, err error) {
+	if d.LeadsHere() {
+		return d.currentHere(ctx)
+	}
+	leader := d.n.LeaderOf(ctx, &d.Def)
+	if leader == "" || leader == d.n.ID {
+		return 0, failure.ErrNoLeader
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer d.WhileLeads(leader, cancel)()
+	err = d.n.Peers.Call(ctx, leader, peer.Request{Op: "current", Database: d.Def.ID}, &index)
+	d.heard(leader, err)
+	return index, err
+}
+
+// currentHere gives the index of the last change that was committed when the call
+// began, as this leader knows it, and confirms that it leads.
+func (d *Replica) currentHere(ctx context.Context) (uint64, error) {
+	if !d.LeadsHere() {
+		return 0, commit.ErrNotLeader
+	}
+	if err := d.Group.Linearize(ctx); err != nil {
+		return 0, err
+	}
+	return d.Store.Changed(), nil
+}

@@ -1,0 +1,457 @@
+package replica
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"graticule/catalog"
+	"graticule/commit"
+	"graticule/graphstore"
+	"graticule/internal/durable"
+	"graticule/internal/room"
+	"graticule/node/internal/contention"
+	"graticule/node/internal/failure"
+	"graticule/node/internal/local"
+	"graticule/node/internal/observe"
+	"graticule/node/internal/peer"
+	"graticule/replication"
+	"graticule/replication/consensus"
+	"graticule/replication/stream"
+	"graticule/routing"
+)
+
+// Replica is this server's copy of one database.
+type Replica struct {
+	n     *Set
+	Def   catalog.Database
+	role  string
+	Store *graphstore.Store
+	Group *consensus.Group // of a primary
+	Door  *commit.Door     // of a primary
+	Feed  *stream.Receiver // of a secondary
+	halt  halt             // of its feed
+	from  string           // id of the server that fed it last; the feed's own
+	IDs   *graphstore.LeasedIDs
+	since time.Time       // when the copy was opened
+	anew  bool            // it was damaged, and began with nothing
+	Life  context.Context // ends when the copy is closed
+	stop  context.CancelFunc
+	wg    sync.WaitGroup
+
+	origin    [16]byte           // of this server's commits: its id
+	Retries   contention.Retries // explicit transactions that failed with one
+	Writers   writers            // while this server leads
+	marked    atomic.Pointer[mark]
+	Confirmed atomic.Pointer[time.Time] // the copy has had all that was committed then
+	learned   atomic.Pointer[learnedLeader]
+	suspected atomic.Pointer[learnedLeader]
+	telling   sync.Mutex    // guards news
+	news      chan struct{} // closes when somebody says who leads; nil when nobody waits
+
+	OptimismFailed atomic.Pointer[time.Time] // see pessimisticFor
+}
+
+// mark is the bookmark of a position.
+type mark struct {
+	position replication.Position
+	text     string
+}
+
+// Bookmark gives the bookmark of a position; that of the last one is kept, since
+// all who read between two commits get the same.
+func (d *Replica) Bookmark(p replication.Position) string {
+	if m := d.marked.Load(); m != nil && m.position == p {
+		return m.text
+	}
+	m := &mark{p, routing.Mark(d.Def.ID, p)}
+	d.marked.Store(m)
+	return m.text
+}
+
+// Get gives this server's copy of a database by id, nil when it has none.
+func (n *Set) Get(id string) *Replica {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.databases[id]
+}
+
+// Open starts the reconciler and waits for the copies wanted now.
+func (n *Set) Open(ctx context.Context, group *errgroup.Group, work context.Context) (func(), error) {
+	for { // the default database is made once
+		s, changed := n.Catalog.State()
+		if len(s.Databases) > 0 {
+			break
+		}
+		select {
+		case <-ctx.Done():
+			return nil, context.Cause(ctx)
+		case <-changed:
+		}
+	}
+	group.Go(func() error { n.tellBehind(work); return nil })
+	group.Go(func() error { n.watchLeaders(work); return nil })
+	group.Go(func() error { n.placeLeaders(work); return nil })
+	placing, stop := context.WithCancel(work)
+	done := make(chan struct{})
+	s, changed := n.Catalog.State()
+	soon := n.reconcile(placing, s)
+	group.Go(func() error {
+		defer close(done)
+		for {
+			var again <-chan time.Time
+			if soon {
+				again = time.After(local.LookAgain)
+			}
+			select {
+			case <-placing.Done():
+				return nil
+			case <-changed:
+			case <-again:
+			case <-n.quarantined:
+			}
+			s, changed = n.Catalog.State()
+			soon = n.reconcile(placing, s)
+		}
+	})
+	return func() {
+		stop()
+		<-done // it would open again what is closed, and remove files that are in use
+		n.closeDatabases()
+	}, nil
+}
+
+func (n *Set) openDatabase(ctx context.Context, def catalog.Database) (*Replica, error) {
+	origin, err := local.OriginOf(n.ID)
+	if err != nil {
+		return nil, err
+	}
+	dir := n.Path("databases", def.ID)
+	if err := durable.Folder(dir); err != nil {
+		return nil, fmt.Errorf("make database folder: %w", err)
+	}
+	cfg := graphstore.Config{Dir: n.Path("databases", def.ID, "store"), Incarnation: def.Incarnation, Room: n.Room, Buffer: n.StoreBuffer(), Logger: n.Log}
+	cfg.Strict, cfg.OnStopped = true, func(cause error) { n.quarantine(def, cause) }
+	overruled, err := n.SetAside(def.ID, cfg.Dir)
+	if err != nil {
+		return nil, err
+	}
+	store, err := graphstore.Open(cfg)
+	damaged := overruled || errors.Is(err, graphstore.ErrDamaged)
+	if stopped, given := n.givenUp.LoadAndDelete(def.ID); given && err != nil {
+		damaged = true
+	} else if cause, ok := stopped.(error); ok {
+		damaged, err = true, errors.Join(cause, store.Close())
+	}
+	if damaged && err != nil { // the log and its snapshots, or the primaries, have all of it
+		kept := cfg.Dir + ".damaged"
+		n.Log.Error("a copy is damaged and is made anew; its files are kept for you to look at and remove", "database", def.Name, "files", kept, "error", err)
+		if err = errors.Join(os.RemoveAll(kept), os.Rename(cfg.Dir, kept)); err == nil {
+			store, err = graphstore.Open(cfg)
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	d := &Replica{n: n, anew: damaged, Def: def, role: def.Role(n.ID), Store: store, since: time.Now(), origin: origin}
+	if d.role == "" { // it was a primary, and leaves when the others have taken over
+		d.role = "primary"
+	}
+	d.IDs = graphstore.NewLeasedIDs(d.lease)
+	ctx, d.stop = context.WithCancel(ctx)
+	d.Life = ctx
+	if d.role == "secondary" {
+		d.Feed = &stream.Receiver{Machine: store, Dir: dir, Logger: n.Log.With("database", def.Name), Level: n.FormatLevel, Dial: d.dialFeed, Applied: d.received, Room: n.Room}
+		d.wg.Add(1)
+		go func() {
+			defer d.wg.Done()
+			d.Feed.Run(ctx)
+		}()
+		return d, nil
+	}
+	member := consensus.Config{Group: def.ID, Server: n.ID, Log: n.Logs, Dir: n.Path("databases", def.ID, "snapshots"), Machine: store, Network: n.Peers.RaftNetwork(def.ID), Heartbeats: n.Heartbeats, RTT: n.Peers.WorstRTT(), Distance: n.Peers.WorstRTT, Logger: n.Log.With("database", def.Name), Ready: func() { n.announceLead(def.ID) }, Observe: d.observe, Term: d.termOf, Level: n.FormatLevel, LogBytes: n.Config.RaftLogBytes}
+	founds := slices.Contains(def.Founders, n.ID)
+	if founds && def.Seeder == n.ID {
+		err = n.foundSeeded(member, def.Founders)
+	}
+	if err == nil {
+		d.Group, err = consensus.Open(member)
+	}
+	if err != nil {
+		return nil, errors.Join(err, store.Close())
+	}
+	if founds && def.Seeder == "" && !d.Group.HasState() {
+		if err := d.Group.Bootstrap(def.Founders); err != nil {
+			return nil, errors.Join(err, d.Group.Close(), store.Close())
+		}
+	}
+	d.Door = commit.NewDoor(d.Group, store, time.Now, n.Traces)
+	d.wg.Add(1)
+	go func() {
+		defer d.wg.Done()
+		d.tendMembers(ctx)
+	}()
+	return d, nil
+}
+
+// resumeMax is for how long a primary that was started waits for a leader before it
+// answers from what it has: reads go on where there is no majority.
+const resumeMax = 5 * time.Second
+
+// AwaitResumed waits until this copy has what it answered for before it was started.
+func (d *Replica) AwaitResumed(ctx context.Context) error {
+	if d.Group == nil {
+		return nil
+	}
+	select {
+	case <-d.Group.Resumed():
+		return nil
+	default:
+	}
+	_, w := observe.StartWait(ctx, d.n.Traces, observe.ForStart)
+	defer w.End(nil)
+	var enough <-chan time.Time
+	if !d.anew {
+		enough = time.After(time.Until(d.since.Add(resumeMax)))
+	}
+	select {
+	case <-d.Group.Resumed():
+	case <-enough:
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+	return nil
+}
+
+// termOf asks another primary for its term.
+func (d *Replica) termOf(ctx context.Context, server string) (term uint64, err error) {
+	err = d.n.Peers.Call(ctx, server, peer.Request{Op: "term", Database: d.Def.ID}, &term)
+	return term, err
+}
+
+func (d *Replica) close() {
+	d.stop()
+	if d.Group != nil {
+		if err := d.Group.Close(); err != nil {
+			d.n.Log.Warn("close raft group", "database", d.Def.Name, "error", err)
+		}
+	}
+	d.wg.Wait()
+	if err := d.Store.Close(); err != nil {
+		d.n.Log.Warn("close store", "database", d.Def.Name, "error", err)
+	}
+}
+
+func (n *Set) closeDatabases() {
+	n.mu.Lock()
+	all := n.databases
+	n.databases = map[string]*Replica{}
+	n.mu.Unlock()
+	for _, d := range all {
+		d.close()
+	}
+}
+
+// handOverPatience is how long a server that stops looks for others to lead; when
+// a majority is gone there are none.
+const handOverPatience = 2 * time.Second
+
+// HandOver gives leadership away before the server stops.
+func (n *Set) HandOver() {
+	groups := n.groups()
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		var wg sync.WaitGroup
+		for _, g := range groups {
+			if len(g.Members()) > 1 {
+				wg.Go(func() {
+					if err := g.StepDown(); err != nil {
+						n.Log.Debug("hand leadership over", "error", err)
+					}
+				})
+			}
+		}
+		wg.Wait()
+	}()
+	select {
+	case <-done:
+	case <-time.After(handOverPatience):
+	}
+}
+
+// How long a commit, or a lease, looks for a leader: longer when it has to find
+// out what became of it, since the client could not.
+// A server that is cut off gives up earlier: its clients may reach a leader.
+const (
+	leaderPatience  = 10 * time.Second
+	cutOffPatience  = 3 * time.Second
+	outcomePatience = 20 * time.Second
+)
+
+// lease gets ids from the leader, wherever it is.
+func (d *Replica) lease(ctx context.Context, nodes, rels uint32) (graphstore.Lease, error) {
+	began := time.Now()
+	for {
+		lease, err := d.leaseOnce(ctx, graphstore.EncodeLease(nodes, rels))
+		if err == nil || d.hopeless(ctx, began) || d.fullForGood(err, began) {
+			return lease, err
+		}
+		d.forgetLeader()
+		if !local.Sleep(ctx, 50*time.Millisecond) {
+			return lease, context.Cause(ctx)
+		}
+	}
+}
+
+func (d *Replica) leaseOnce(ctx context.Context, size []byte) (lease graphstore.Lease, err error) {
+	if d.Group != nil && d.Group.IsLeader() {
+		return d.leaseHere(ctx, size)
+	}
+	leader := d.n.LeaderOf(ctx, &d.Def)
+	if leader == "" {
+		return lease, commit.ErrNotLeader
+	}
+	err = d.n.Peers.Call(ctx, leader, peer.Request{Op: "lease", Database: d.Def.ID, Payload: size}, &lease)
+	return lease, err
+}
+
+// leaseHere leases ids at this server; size is what graphstore.EncodeLease gives.
+func (d *Replica) leaseHere(ctx context.Context, size []byte) (graphstore.Lease, error) {
+	if d.Door == nil {
+		return graphstore.Lease{}, commit.ErrNotLeader
+	}
+	nodes, rels, err := graphstore.DecodeLease(size)
+	if err != nil {
+		return graphstore.Lease{}, err
+	}
+	return d.Door.Lease(ctx, nodes, rels)
+}
+
+// CommitTx brings c to the leader, settles unknown outcomes, and waits until
+// this copy has applied it.
+func (d *Replica) CommitTx(ctx context.Context, c *graphstore.Commit) (applied commit.Applied, err error) {
+	defer d.n.Metrics.Committing(d.Def.Name)(&err)
+	c.ID = graphstore.CommitID{Origin: d.origin, Sequence: d.n.CommitSequence.Add(1)}
+	for began := time.Now(); ; d.forgetLeader() {
+		applied, err = d.commitOnce(ctx, c)
+		switch {
+		case err == nil:
+			return applied, d.AwaitOwn(ctx, applied.Position.Index)
+		case errors.Is(err, commit.ErrOutcomeUnknown):
+			if time.Since(began) > peer.CallTimeout { // a long upload must not use up the time for finding the outcome
+				began = time.Now().Add(-peer.CallTimeout)
+			}
+			return d.settle(ctx, c.ID, began)
+		case errors.Is(err, commit.ErrNotLeader), errors.Is(err, failure.ErrNoAnswer), errors.Is(err, failure.ErrNoLeader):
+		case errors.Is(err, room.ErrFull) && !d.fullForGood(err, began): // another server may lead soon
+		default:
+			return applied, err
+		}
+		if d.hopeless(ctx, began) {
+			return applied, failure.ErrNoLeader
+		}
+		if !local.Sleep(ctx, pause()) {
+			return applied, context.Cause(ctx)
+		}
+	}
+}
+
+// pause is how long one who found no leader waits before looking again.
+func pause() time.Duration { return time.Duration(20+rand.IntN(30)) * time.Millisecond }
+
+// AwaitOwn waits until this copy has applied a commit, for those who read here
+// again without the bookmark. The commit holds without it: a copy that has no room
+// to follow, or that is closed because it moves away, does not hold back the answer, nor one that
+// stays behind.
+func (d *Replica) AwaitOwn(ctx context.Context, index uint64) error {
+	if d.Store.Applied().Index >= index {
+		return nil
+	}
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	defer context.AfterFunc(d.Life, func() { cancel(errClosed) })()
+	ctx, stop := context.WithTimeoutCause(ctx, local.OwnPatience, errBehind)
+	defer stop()
+	err := d.n.WaitApplied(ctx, d.Store, index)
+	if errors.Is(err, room.ErrFull) || errors.Is(err, errClosed) || errors.Is(err, errBehind) {
+		return nil
+	}
+	return err
+}
+
+// errBehind means that a copy has not applied a commit in that time.
+var errBehind = errors.New("the copy of the database is behind")
+
+// errClosed means that a copy was closed.
+var errClosed = errors.New("the copy of the database is closed")
+
+func (d *Replica) commitOnce(ctx context.Context, c *graphstore.Commit) (commit.Applied, error) {
+	if d.Group != nil && d.Group.IsLeader() {
+		return d.Door.Commit(ctx, c)
+	}
+	leader := d.n.LeaderOf(ctx, &d.Def)
+	if leader == "" || leader == d.n.ID {
+		return commit.Applied{}, failure.ErrNoLeader
+	}
+	landed, stop := d.Store.Landing(c.ID)
+	defer stop()
+	type answer struct {
+		applied commit.Applied
+		err     error
+	}
+	answered := make(chan answer, 1)
+	go func() { // it goes on when the commit is here first: called off, it would look like a leader that does not answer
+		var a answer
+		a.applied, a.err = d.commitThere(ctx, leader, c)
+		answered <- a
+	}()
+	select {
+	case a := <-answered:
+		return a.applied, a.err
+	case index := <-landed:
+		applied := commit.Applied{Position: d.Store.Applied()}
+		applied.Position.Index = index
+		return applied, nil
+	}
+}
+
+// commitThere brings c to the leader and waits for its answer.
+func (d *Replica) commitThere(ctx context.Context, leader string, c *graphstore.Commit) (commit.Applied, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer d.WhileLeads(leader, cancel)()
+	defer d.whileReached(ctx, leader, cancel)()
+	applied, err := d.n.commitAt(ctx, leader, d.Def.ID, c)
+	d.heard(leader, err)
+	return applied, err
+}
+
+// Init prepares an empty set.
+func (n *Set) Init() {
+	n.databases, n.closing, n.unopened = map[string]*Replica{}, map[string]Status{}, map[string]string{}
+	n.roomed, n.quarantined = make(chan struct{}, 1), make(chan struct{}, 1)
+}
+
+// All returns the open replicas, in no order.
+func (n *Set) All() []*Replica {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return slices.Collect(maps.Values(n.databases))
+}
+
+// FailedCount returns how many replicas belong on this server and cannot be opened.
+func (n *Set) FailedCount() int {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return len(n.unopened)
+}

@@ -1,0 +1,206 @@
+package replica
+
+import (
+	"context"
+	"encoding/json"
+	"log/slog"
+	"net"
+	"slices"
+	"sync"
+	"time"
+
+	"graticule/catalog"
+	"graticule/node/internal/failure"
+	"graticule/node/internal/peer"
+	"graticule/replication"
+	"graticule/replication/consensus"
+	"graticule/transport"
+)
+
+const (
+	// feedReview is how often a secondary that is not fed by the nearest primary
+	// looks whether it can be.
+	feedReview = time.Second
+	// feedSilence is how long a primary that knows of no leader goes on feeding.
+	feedSilence = 3 * time.Second
+)
+
+// feedSource is a primary that could feed a secondary.
+type feedSource struct {
+	id      string
+	near    bool // in the secondary's region
+	rtt     time.Duration
+	touches bool // it knows a leader, so it hears of new commits
+}
+
+// orderSources puts the primary to be fed by first. The nearest one of those that
+// hear from the leader shows a commit as soon as the leader itself could, since
+// commits are on their way to it anyway, and far links carry them once.
+func orderSources(all []feedSource) {
+	rank := func(s feedSource) int {
+		r := 0
+		if !s.touches {
+			r += 2
+		}
+		if !s.near {
+			r++
+		}
+		return r
+	}
+	slices.SortStableFunc(all, func(a, b feedSource) int {
+		if d := rank(a) - rank(b); d != 0 {
+			return d
+		}
+		return int(a.rtt - b.rtt)
+	})
+}
+
+// feedSources asks the primaries that are alive whether they know a leader.
+func (d *Replica) feedSources(ctx context.Context, def *catalog.Database) []feedSource {
+	t := d.n.Members.Topology()
+	var mu sync.Mutex
+	var all []feedSource
+	var asked sync.WaitGroup
+	for _, v := range def.Voters {
+		m, ok := t.Member(v)
+		if !ok {
+			continue
+		}
+		s := feedSource{id: v, near: m.Region == d.n.Config.Region}
+		s.rtt, _ = t.RTT(d.n.ID, v)
+		asked.Go(func() {
+			ctx, cancel := context.WithTimeout(ctx, leadsTimeout+2*s.rtt)
+			defer cancel()
+			var leader string
+			s.touches = d.n.Peers.Call(ctx, v, peer.Request{Op: "leader", Database: def.ID}, &leader) == nil && leader != ""
+			mu.Lock()
+			defer mu.Unlock()
+			all = append(all, s)
+		})
+	}
+	asked.Wait()
+	slices.SortFunc(all, func(a, b feedSource) int { return slices.Index(def.Voters, a.id) - slices.Index(def.Voters, b.id) })
+	orderSources(all)
+	return all
+}
+
+// dialFeed opens a feed from the primary that suits best, or from any other.
+func (d *Replica) dialFeed(ctx context.Context) (net.Conn, error) {
+	if err := d.halt.pass(ctx); err != nil {
+		return nil, err
+	}
+	s, _ := d.n.Catalog.State()
+	def := s.Database(d.Def.Name)
+	if def == nil {
+		return nil, failure.ErrNoAnswer
+	}
+	var last error = failure.ErrNoAnswer
+	sources := d.feedSources(ctx, def)
+	if i := slices.IndexFunc(sources, func(s feedSource) bool { return s.id == d.from && s.touches }); i > 0 && d.Copying().Bytes > 0 {
+		sources[0], sources[i] = sources[i], sources[0] // another server has other files, so the copy would start over
+	}
+	for i, source := range sources {
+		m, ok := d.n.Members.Topology().Member(source.id)
+		if !ok {
+			continue
+		}
+		dial, cancel := context.WithTimeout(ctx, peer.CallTimeout)
+		c, err := d.n.Network.DialDedicated(dial, m.Cluster, source.id, transport.Feed, []byte(d.Def.ID))
+		cancel()
+		if err != nil {
+			last = err
+			continue
+		}
+		level := slog.LevelInfo
+		if d.from == source.id { // it was cut off, or knew of no leader, and is asked again and again
+			level = slog.LevelDebug
+		}
+		d.from = source.id
+		d.n.Log.Log(ctx, level, "fed by", "database", d.Def.Name, "server", m.Name, "region", m.Region, "choice", i+1)
+		watched := &feedConn{Conn: c, done: make(chan struct{})}
+		d.halt.fed(watched)
+		go d.reviewFeed(ctx, def, source.id, watched)
+		go d.checkHistory(ctx, def, d.Store.Applied(), watched)
+		return watched, nil
+	}
+	return nil, last
+}
+
+// feedConn is a feed that tells when it was closed.
+type feedConn struct {
+	net.Conn
+	once sync.Once
+	done chan struct{}
+}
+
+// Close implements net.Conn.
+func (c *feedConn) Close() error {
+	c.once.Do(func() { close(c.done) })
+	return c.Conn.Close()
+}
+
+// checkHistory asks the leader whether it has what this copy had when its feed began. If
+// the others have gone on without it, the copy begins anew: see consensus.ErrOverruled.
+func (d *Replica) checkHistory(ctx context.Context, def *catalog.Database, at replication.Position, c *feedConn) {
+	body, err := json.Marshal(at)
+	for at.Index > 0 && err == nil {
+		var overruled bool
+		if leader := d.n.LeaderOf(ctx, def); leader != "" && d.n.Peers.Call(ctx, leader, peer.Request{Op: "overrules", Database: def.ID, Payload: body}, &overruled) == nil {
+			if overruled {
+				_ = d.n.Logs.Overrule(def.ID, at.Index)
+			}
+			return
+		}
+		select {
+		case <-c.done:
+			return
+		case <-time.After(feedReview):
+		}
+	}
+}
+
+// reviewFeed ends a feed once another primary suits better; the next one comes
+// from that, and goes on where this one ended. Nobody is asked while the feed
+// comes from the own region: such a source ends it when it does not suit.
+func (d *Replica) reviewFeed(ctx context.Context, def *catalog.Database, source string, c *feedConn) {
+	tick := time.NewTicker(feedReview)
+	defer tick.Stop()
+	for {
+		select {
+		case <-c.done:
+			return
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+		m, ok := d.n.Members.Topology().Member(source)
+		if ok && m.Region == d.n.Config.Region || d.Copying().Active {
+			continue
+		}
+		if all := d.feedSources(ctx, def); len(all) > 0 && all[0].id != source && all[0].touches {
+			c.Close()
+			return
+		}
+	}
+}
+
+// endSilentFeed ends what this server feeds once it has known no leader for long:
+// it is cut off or alone, and another primary may know more.
+func endSilentFeed(ctx context.Context, g *consensus.Group, end func()) {
+	tick := time.NewTicker(feedSilence / 3)
+	defer tick.Stop()
+	heard := time.Now()
+	for {
+		if _, ok := g.Leader(); ok {
+			heard = time.Now()
+		} else if time.Since(heard) > feedSilence {
+			end()
+			return
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+	}
+}

@@ -1,0 +1,74 @@
+package replica
+
+import (
+	"context"
+	"net/netip"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"graticule/node/internal/local"
+	"graticule/node/internal/peer"
+	"graticule/replication/consensus"
+	"graticule/transport"
+)
+
+// Set holds the replicas of this server.
+type Set struct {
+	Deps
+
+	CommitSequence atomic.Uint64 // sequence of the last commit id
+	Feeds          Feeds
+	roomed         chan struct{} // signals that room was lost or found
+	stopped        sync.Map      // why replicas stopped applying their log, by database id: error
+	quarantined    chan struct{} // signals a new entry of stopped
+	givenUp        sync.Map      // ids of databases whose files here may be replaced when they cannot be opened
+
+	mu        sync.Mutex
+	databases map[string]*Replica // by id
+	closing   map[string]Status
+	unopened  map[string]string // why copies that should be open are not, by id
+}
+
+// Deps is what a Set needs from the rest of the server. It is set once, before first use.
+type Deps struct {
+	*local.Resources
+	Peers       Peers
+	System      System
+	StoreBuffer func() int64
+	Config      Config
+	Dynamic     func() Dynamic
+}
+
+// Peers is the part of peer.RPC that this package calls.
+type Peers interface {
+	Ask(ctx context.Context, addr string, server string, kind transport.Kind, header []byte, body []byte) ([]byte, error)
+	Call(ctx context.Context, server string, req peer.Request, out any) error
+	CallLong(ctx context.Context, server string, req peer.Request, out any) error
+	RaftNetwork(group string) consensus.Network
+	WorstRTT() time.Duration
+}
+
+// System is the part of system.Database that this package calls.
+type System interface {
+	LeaderCandidates() []string
+	Group() *consensus.Group
+}
+
+// Config holds the settings that are fixed at startup; node.Config documents them.
+type Config struct {
+	BlockedNets  []netip.Prefix
+	DataDir      string
+	DiskLow      int64
+	DiskReserve  int64
+	ImportDir    string
+	RaftLogBytes int64
+	Region       string
+}
+
+// Dynamic holds the current values of the settings that may change while the server runs.
+type Dynamic struct {
+	BookmarkTimeout time.Duration
+	LeaderTag       func(database string) string
+	LeadersStay     bool
+}

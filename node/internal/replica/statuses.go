@@ -1,0 +1,104 @@
+package replica
+
+import (
+	"context"
+	"maps"
+
+	"graticule/catalog"
+	"graticule/node/internal/local"
+	"graticule/node/internal/peer"
+	"graticule/replication"
+)
+
+// Status is what a server tells of one of its copies.
+type Status struct {
+	Status  string `json:"status"`
+	Leader  bool   `json:"leader"`
+	Applied uint64 `json:"applied"`
+	Lag     uint64 `json:"lag"`
+	Term    uint64 `json:"term"` // of a primary
+	Halted  bool   `json:"halted,omitempty"`
+
+	Copying replication.CopyProgress `json:"copying,omitzero"`
+
+	// Unopened says, beside the system database, which copies could not be opened, and why.
+	Unopened map[string]string `json:"unopened,omitempty"`
+}
+
+// LocalStatus tells of this server's copies, by database id.
+func (n *Set) LocalStatus() map[string]Status {
+	state, _ := n.Catalog.State()
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	out := maps.Clone(n.closing)
+	for id, d := range n.databases {
+		s := Status{Status: "online", Applied: d.Store.Applied().Index}
+		if s.Copying = d.Copying(); s.Copying.Active {
+			s.Status = "store copying"
+		} else if s.Applied == 0 {
+			s.Status = "starting"
+		}
+		if state.ByID(id).Role(n.ID) != d.role {
+			s.Status = "deallocating"
+		}
+		if d.Group != nil {
+			s.Term, s.Leader = d.Group.LeaderReady()
+		}
+		if d.Feed != nil {
+			s.Lag, s.Halted = d.Feed.Lag().Entries, d.halt.on()
+		}
+		out[id] = s
+	}
+	g := n.System.Group()
+	sys := Status{Status: "online", Applied: n.Catalog.Applied().Index, Unopened: maps.Clone(n.unopened)}
+	if g != nil {
+		sys.Term = g.Term()
+		_, sys.Leader = g.LeaderReady()
+	}
+	out[local.SystemGroup] = sys
+	return out
+}
+
+// Statuses asks all servers about their copies; a server that does not answer has no entry.
+func (n *Set) Statuses(ctx context.Context) map[string]map[string]Status {
+	ctx, cancel := context.WithTimeout(ctx, local.StatusTimeout)
+	defer cancel()
+	type answer struct {
+		id string
+		st map[string]Status
+	}
+	alive := n.Members.Topology().Alive()
+	answers := make(chan answer, len(alive))
+	asked := 0
+	for _, m := range alive {
+		if m.ID == n.ID {
+			continue
+		}
+		asked++
+		go func() {
+			var st map[string]Status
+			_ = n.Peers.Call(ctx, m.ID, peer.Request{Op: "status"}, &st)
+			answers <- answer{m.ID, st}
+		}()
+	}
+	out := map[string]map[string]Status{n.ID: n.LocalStatus()}
+	for range asked {
+		if a := <-answers; a.st != nil {
+			out[a.id] = a.st
+		}
+	}
+	return out
+}
+
+// Silent gives the servers of the catalog that do not answer: it knows of one that was
+// lost seconds before unavailable does, but also names one that is only slow.
+func (n *Set) Silent(ctx context.Context, s *catalog.State) []string {
+	answers := n.Statuses(ctx)
+	var out []string
+	for _, srv := range s.Roster() {
+		if answers[srv.ID] == nil {
+			out = append(out, srv.ID)
+		}
+	}
+	return out
+}

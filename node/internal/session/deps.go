@@ -1,0 +1,105 @@
+package session
+
+import (
+	"context"
+	"net/netip"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"graticule/catalog"
+	"graticule/cypher"
+	"graticule/cypher/exec"
+	"graticule/graphstore"
+	"graticule/internal/spill"
+	"graticule/node/internal/admin"
+	"graticule/node/internal/auth"
+	"graticule/node/internal/local"
+	"graticule/node/internal/replica"
+	"graticule/replication/consensus"
+	"graticule/transport"
+)
+
+// Manager holds the sessions and open transactions of this server, and the engine and memory they share.
+type Manager struct {
+	Deps
+
+	Engine   *cypher.Engine
+	txs      transactions
+	lanes    sync.Map // auto-commit statements that met a conflict: *lane by *replica.Replica
+	Memory   exec.MemoryPool
+	Disk     spill.Disk                        // rows that do not fit into memory
+	workers  exec.Workers                      // that help heavy reads
+	queries  atomic.Uint64                     // statements run, for their ids
+	sessions sync.Map                          // of clients: *session
+	void     func() (*graphstore.Store, error) // the graph of statements that have none; opened on first use
+}
+
+// Deps is what a Manager needs from the rest of the server. It is set once, before first use.
+type Deps struct {
+	*local.Resources
+	Peers    Peers
+	Auth     Auth
+	System   System
+	Replicas Replicas
+	Admin    Admin
+	Config   Config
+	Dynamic  func() Dynamic
+}
+
+// Peers is the part of peer.RPC that this package calls.
+type Peers interface {
+	Ask(ctx context.Context, addr string, server string, kind transport.Kind, header []byte, body []byte) ([]byte, error)
+}
+
+// Auth is the part of auth.Authenticator that this package calls.
+type Auth interface {
+	Authenticate(name string, password string, client string) (*catalog.User, error)
+	DatabaseOf(name string, g *auth.Grants) (*catalog.Database, error)
+	Grants(name string) (*auth.Grants, error)
+	VisibleDatabase(name string, g *auth.Grants) (*catalog.Database, error)
+}
+
+// System is the part of system.Database that this package calls.
+type System interface {
+	LeaderCandidates() []string
+	Group() *consensus.Group
+}
+
+// Replicas is the part of replica.Set that this package calls.
+type Replicas interface {
+	All() []*replica.Replica
+	WaitApplied(ctx context.Context, copy replica.Waiter, index uint64) error
+	LeaderOf(ctx context.Context, def *catalog.Database) string
+	Get(id string) *replica.Replica
+	OthersLeader(ctx context.Context, def *catalog.Database) string
+	ReachedFrom(ctx context.Context, server string, def *catalog.Database) string
+	ReachedLeader(ctx context.Context, def *catalog.Database) string
+}
+
+// Admin is the part of admin.Service that this package calls.
+type Admin interface {
+	Commands(t admin.Caller) cypher.Commander
+	CommitDraft(ctx context.Context, t admin.Caller) error
+}
+
+// Config holds the settings that are fixed at startup; node.Config documents them.
+type Config struct {
+	BlockedNets     []netip.Prefix
+	ImportDir       string
+	NoAuth          bool
+	ParallelWorkers int
+	Region          string
+}
+
+// Dynamic holds the current values of the settings that may change while the server runs.
+type Dynamic struct {
+	BookmarkTimeout    time.Duration
+	LockTimeout        time.Duration
+	MemoryTransaction  int64
+	QueryLogBegins     bool
+	QueryLogEnabled    bool
+	QueryLogParameters bool
+	QueryLogThreshold  time.Duration
+	TransactionTimeout time.Duration
+}

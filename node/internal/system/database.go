@@ -1,0 +1,56 @@
+package system
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"graticule/node/internal/local"
+	"graticule/node/internal/peer"
+	"graticule/replication/consensus"
+)
+
+// Database is this server's replica of the system database.
+type Database struct {
+	Deps
+
+	stopSystemFeed func()                          // ends the feed of the system database, on a server that is no member of its group
+	system         atomic.Pointer[consensus.Group] // nil on a secondary of the system database
+
+	mu      sync.Mutex
+	pledged Pledge // before there is a cluster
+}
+
+// Deps is what a Database needs from the rest of the server. It is set once, before first use.
+type Deps struct {
+	*local.Resources
+	Peers  Peers
+	Config Config
+}
+
+// Peers is the part of peer.RPC that this package calls.
+type Peers interface {
+	Call(ctx context.Context, server string, req peer.Request, out any) error
+	RaftNetwork(group string) consensus.Network
+	WorstRTT() time.Duration
+}
+
+// Config holds the settings that are fixed at startup; node.Config documents them.
+type Config struct {
+	AllowedDatabases    []string
+	AutoEnable          bool
+	BoltAdvertised      string
+	ClusterAdvertised   string
+	DeniedDatabases     []string
+	FoundingPrimaries   int
+	HTTPAdvertised      string
+	HTTPSAdvertised     string
+	HTTPSTLSCertificate string
+	MaxFormatLevel      int
+	ModeConstraint      string
+	Region              string
+	Seeds               []string
+	Tags                []string
+	Zone                string
+}

@@ -1,0 +1,124 @@
+package system
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"graticule/node/internal/local"
+	"graticule/node/internal/peer"
+)
+
+// A cluster is founded in two rounds, for servers that start together do not see each
+// other at once. In the first all founders agree to the list, each only if it sees the
+// same; in the second each accepts it, durably and for ever. With one round, a server
+// could accept a list that another one refuses, and be lost to the right one.
+
+// pledgeMax is how long a server keeps to a list that it has agreed to when its
+// proposer falls silent; secondRoundMax, which is shorter, how long that one tries.
+const (
+	pledgeMax      = 10 * time.Second
+	secondRoundMax = 5 * time.Second
+)
+
+// Pledge is the list of founders that a server has agreed to.
+type Pledge struct {
+	founders []string
+	until    time.Time
+}
+
+func (p *Pledge) to(founders []string) bool {
+	return time.Now().Before(p.until) && slices.Equal(p.founders, founders)
+}
+
+// found proposes the founders, of whom this server is the first, to the others, and
+// tells whether all have accepted.
+func (n *Database) found(ctx context.Context, founders []string) bool {
+	began := time.Now()
+	if !n.agreeToFound(founders) {
+		return false
+	}
+	if !n.askFounders(ctx, "agree", founders) {
+		n.askFounders(ctx, "release", founders)
+		n.releasePledge(founders)
+		return false
+	}
+	for !n.askFounders(ctx, "found", founders) {
+		if time.Since(began) > secondRoundMax || !local.Sleep(ctx, local.DutyInterval) {
+			return false
+		}
+	}
+	return true
+}
+
+// askFounders puts a question to all founders but this one, and tells whether all say yes.
+func (n *Database) askFounders(ctx context.Context, op string, founders []string) bool {
+	all := true
+	for _, id := range founders {
+		if id == n.ID {
+			continue
+		}
+		var ok bool
+		if err := n.Peers.Call(ctx, id, peer.Request{Op: op, Servers: founders}, &ok); err != nil || !ok {
+			n.Log.Debug("a server does not join the founding yet", "server", id, "round", op, "error", err)
+			all = false
+		}
+	}
+	return all
+}
+
+// agreeToFound is the first round at a founder.
+func (n *Database) agreeToFound(founders []string) bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	m, err := n.readMembership()
+	if err != nil || m != nil {
+		return err == nil && slices.Equal(m.Voters, founders)
+	}
+	if time.Now().Before(n.pledged.until) && !n.pledged.to(founders) || !slices.Equal(n.founders(n.Members.Topology()), founders) {
+		return false
+	}
+	n.pledged = Pledge{founders, time.Now().Add(pledgeMax)}
+	return true
+}
+
+// releasePledge frees a founder for another list.
+func (n *Database) releasePledge(founders []string) bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.pledged.to(founders) {
+		n.pledged = Pledge{}
+	}
+	return true
+}
+
+// acceptFounding is the second round at a founder.
+func (n *Database) acceptFounding(founders []string) bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	m, err := n.readMembership()
+	if err != nil || m != nil {
+		return err == nil && slices.Equal(m.Voters, founders)
+	}
+	return n.pledged.to(founders) && n.writeMembership(Membership{Voters: founders}) == nil
+}
+
+// errLeftOut means that this server accepted founders of whom another has gone with others.
+var errLeftOut = errors.New("the cluster was founded without this server")
+
+// leftOut tells whether there is a cluster whose system database knows nothing of
+// this server, although it has accepted to be a founder.
+func (n *Database) leftOut(ctx context.Context) bool {
+	if n.Group() == nil {
+		return false
+	}
+	for _, m := range n.Members.Topology().Alive() {
+		var members []string
+		if m.ID == n.ID || m.Formed == "" || n.Peers.Call(ctx, m.ID, peer.Request{Op: "members", Database: local.SystemGroup}, &members) != nil {
+			continue
+		}
+		return len(members) > 0 && !slices.Contains(members, n.ID)
+	}
+	return false
+}

@@ -1,0 +1,130 @@
+package system
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"graticule/catalog"
+	"graticule/node/internal/failure"
+	"graticule/node/internal/local"
+	"graticule/node/internal/peer"
+	"graticule/replication"
+	"graticule/replication/consensus"
+)
+
+func (n *Database) NewDatabase(s *catalog.State, name string, primaries, secondaries int) (*catalog.Database, error) {
+	d := &catalog.Database{ID: local.NewUUID(), Name: strings.ToLower(name), Incarnation: uint64(time.Now().UnixNano()), Primaries: primaries, Secondaries: secondaries}
+	var err error
+	if d.Voters, d.Readers, err = s.Allocate(d, primaries, secondaries, n.Unavailable(s)...); err != nil {
+		return nil, err
+	}
+	d.Founders = d.Voters
+	return d, nil
+}
+
+// Change proposes a catalog command at the system leader and waits until it is
+// applied here.
+func (n *Database) Change(ctx context.Context, c catalog.Command) error {
+	index, err := n.Submit(ctx, c)
+	if err != nil {
+		return err
+	}
+	return n.Catalog.WaitApplied(ctx, index)
+}
+
+// Submit proposes a catalog command at the system leader and gives its place in the log.
+func (n *Database) Submit(ctx context.Context, c catalog.Command) (uint64, error) {
+	if err := n.checkLevel(ctx, c); err != nil {
+		return 0, err
+	}
+	c.Token = local.NewUUID() // one that was applied, and whose answer was lost, may be sent again
+	var last error
+	unknown := false
+	for range 40 {
+		index, err := n.proposeChange(ctx, c)
+		switch {
+		case err == nil:
+			return index, nil
+		case errors.Is(err, consensus.ErrOutcomeUnknown), errors.Is(err, failure.ErrNoAnswer) && !errors.Is(err, failure.ErrNotAsked):
+			unknown = true
+		case !errors.Is(err, consensus.ErrNotLeader) && !errors.Is(err, failure.ErrNotAsked):
+			return 0, err
+		}
+		if last = err; !local.Sleep(ctx, 100*time.Millisecond) {
+			return 0, context.Cause(ctx)
+		}
+	}
+	if unknown {
+		return 0, fmt.Errorf("%w: %v", consensus.ErrOutcomeUnknown, last)
+	}
+	return 0, last
+}
+
+func (n *Database) proposeChange(ctx context.Context, c catalog.Command) (uint64, error) {
+	if g := n.Group(); g != nil && g.IsLeader() {
+		return n.proposeHere(ctx, g, c.Encode())
+	}
+	for _, id := range n.LeaderCandidates() {
+		var index uint64
+		err := n.Peers.Call(ctx, id, peer.Request{Op: "change", Payload: c.Encode()}, &index)
+		if err == nil || !(errors.Is(err, consensus.ErrNotLeader) || errors.Is(err, failure.ErrNoAnswer)) {
+			return index, err
+		}
+	}
+	return 0, consensus.ErrNotLeader
+}
+
+func (n *Database) proposeHere(ctx context.Context, g *consensus.Group, payload []byte) (uint64, error) {
+	state, _ := n.Catalog.State()
+	if err := checkProposal(state, g.Members(), n.Members.Topology(), payload); err != nil {
+		return 0, err
+	}
+	env := replication.Envelope{Kind: replication.KindCatalog, Term: g.Term(), Time: time.Now().UnixNano(), Payload: payload}
+	r, index, err := g.Propose(env.Append(nil)).Wait(ctx)
+	if err != nil {
+		return 0, err
+	}
+	return index, r.Err
+}
+
+// CatchUp waits until this server knows what the leader of the system database
+// knew when it was asked: a command must not be refused, or do nothing, for what
+// another one has changed before. Without an answer it goes on after a second.
+func (n *Database) CatchUp(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, local.StatusTimeout)
+	defer cancel()
+	leader := ""
+	if g := n.Group(); g != nil {
+		leader, _ = g.Leader()
+	} else {
+		for _, id := range n.LeaderCandidates() {
+			if n.Peers.Call(ctx, id, peer.Request{Op: "leader", Database: local.SystemGroup}, &leader) == nil && leader != "" {
+				break
+			}
+		}
+	}
+	var st map[string]struct{ Applied uint64 }
+	if leader != "" && leader != n.ID && n.Peers.Call(ctx, leader, peer.Request{Op: "status"}, &st) == nil {
+		_ = n.Catalog.WaitApplied(ctx, st[local.SystemGroup].Applied)
+	}
+}
+
+// LeaderCandidates gives the servers to ask for the system leader, the likeliest first.
+func (n *Database) LeaderCandidates() []string {
+	var out []string
+	if g := n.Group(); g != nil {
+		if id, ok := g.Leader(); ok {
+			out = append(out, id)
+		}
+	}
+	for _, m := range n.Members.Topology().Alive() {
+		if m.ID != n.ID && m.Mode != "SECONDARY" && !slices.Contains(out, m.ID) {
+			out = append(out, m.ID)
+		}
+	}
+	return out
+}

@@ -1,0 +1,141 @@
+package node
+
+import (
+	"graticule/node/internal/admin"
+	"graticule/node/internal/auth"
+	"graticule/node/internal/controller"
+	"graticule/node/internal/httpapi"
+	"graticule/node/internal/peer"
+	"graticule/node/internal/replica"
+	"graticule/node/internal/session"
+	"graticule/node/internal/system"
+)
+
+// wire gives each component its settings and the components it calls. They refer to each other, so all are
+// allocated with the Node and connected here, before any of them runs.
+func (n *Node) wire() {
+	cfg := &n.cfg
+	n.peers.Deps = peer.Deps{
+		Resources: &n.local,
+	}
+	n.auth.Deps = auth.Deps{
+		Resources: &n.local,
+		Config: auth.Config{
+			LoginsFailuresMax: cfg.Logins.FailuresMax,
+			LoginsLockTime:    cfg.Logins.LockTime,
+		},
+	}
+	n.system.Deps = system.Deps{
+		Resources: &n.local,
+		Peers:     &n.peers,
+		Config: system.Config{
+			AllowedDatabases:    cfg.AllowedDatabases,
+			AutoEnable:          cfg.AutoEnable,
+			BoltAdvertised:      cfg.Bolt.Advertised,
+			ClusterAdvertised:   cfg.Cluster.Advertised,
+			DeniedDatabases:     cfg.DeniedDatabases,
+			FoundingPrimaries:   cfg.FoundingPrimaries,
+			HTTPAdvertised:      cfg.HTTP.Advertised,
+			HTTPSAdvertised:     cfg.HTTPS.Advertised,
+			HTTPSTLSCertificate: cfg.HTTPSTLS.Certificate,
+			MaxFormatLevel:      cfg.MaxFormatLevel,
+			ModeConstraint:      cfg.ModeConstraint,
+			Region:              cfg.Region,
+			Seeds:               cfg.Seeds,
+			Tags:                cfg.Tags,
+			Zone:                cfg.Zone,
+		},
+	}
+	n.replicas.Deps = replica.Deps{
+		Resources:   &n.local,
+		Peers:       &n.peers,
+		System:      &n.system,
+		StoreBuffer: n.storeBuffer,
+		Config: replica.Config{
+			BlockedNets:  cfg.BlockedNets,
+			DataDir:      cfg.DataDir,
+			DiskLow:      cfg.Disk.Low,
+			DiskReserve:  cfg.Disk.Reserve,
+			ImportDir:    cfg.ImportDir,
+			RaftLogBytes: cfg.RaftLogBytes,
+			Region:       cfg.Region,
+		},
+		Dynamic: func() replica.Dynamic {
+			cfg := n.now()
+			return replica.Dynamic{
+				BookmarkTimeout: cfg.BookmarkTimeout,
+				LeaderTag:       cfg.leaderTag,
+				LeadersStay:     cfg.LeadersStay,
+			}
+		},
+	}
+	n.controller.Deps = controller.Deps{
+		Resources: &n.local,
+		Peers:     &n.peers,
+		System:    &n.system,
+		Replicas:  &n.replicas,
+		Config: controller.Config{
+			DefaultDatabase:    cfg.DefaultDatabase,
+			DefaultPrimaries:   cfg.DefaultPrimaries,
+			DefaultSecondaries: cfg.DefaultSecondaries,
+			FoundingPrimaries:  cfg.FoundingPrimaries,
+			Password:           cfg.Password,
+			User:               cfg.User,
+		},
+	}
+	n.admin.Deps = admin.Deps{
+		Resources:    &n.local,
+		Peers:        &n.peers,
+		Auth:         &n.auth,
+		System:       &n.system,
+		Replicas:     &n.replicas,
+		ShowSettings: n.showSettings,
+		Config: admin.Config{
+			LoginsPasswordMin: cfg.Logins.PasswordMin,
+		},
+	}
+	n.sessions.Deps = session.Deps{
+		Resources: &n.local,
+		Peers:     &n.peers,
+		Auth:      &n.auth,
+		System:    &n.system,
+		Replicas:  &n.replicas,
+		Admin:     &n.admin,
+		Config: session.Config{
+			BlockedNets:     cfg.BlockedNets,
+			ImportDir:       cfg.ImportDir,
+			NoAuth:          cfg.NoAuth,
+			ParallelWorkers: cfg.ParallelWorkers,
+			Region:          cfg.Region,
+		},
+		Dynamic: func() session.Dynamic {
+			cfg := n.now()
+			return session.Dynamic{
+				BookmarkTimeout:    cfg.BookmarkTimeout,
+				LockTimeout:        cfg.LockTimeout,
+				MemoryTransaction:  cfg.Memory.Transaction,
+				QueryLogBegins:     cfg.QueryLog.Begins,
+				QueryLogEnabled:    cfg.QueryLog.Enabled,
+				QueryLogParameters: cfg.QueryLog.Parameters,
+				QueryLogThreshold:  cfg.QueryLog.Threshold,
+				TransactionTimeout: cfg.TransactionTimeout,
+			}
+		},
+	}
+	n.http.Deps = httpapi.Deps{
+		Resources:      &n.local,
+		Peers:          &n.peers,
+		Auth:           &n.auth,
+		System:         &n.system,
+		Replicas:       &n.replicas,
+		MetricsHandler: n.metricsHandler,
+		Config: httpapi.Config{
+			BoltAdvertised: cfg.Bolt.Advertised,
+			HTTPAdvertised: cfg.HTTP.Advertised,
+			HostsAllowed:   cfg.hostsAllowed,
+			NoAuth:         cfg.NoAuth,
+			OpenStatus:     cfg.OpenStatus,
+			OriginAllowed:  cfg.originAllowed,
+		},
+	}
+}
