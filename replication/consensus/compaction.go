@@ -106,7 +106,9 @@ func (c *compactor) snapshotted(size, covered int64) error {
 		}
 		keep++
 	}
-	return errors.Join(it.Close(), c.g.reconfigure(func(rc *raft.ReloadableConfig) { rc.TrailingLogs = max(keep, recentLeast) }))
+	keep = max(keep, recentLeast)
+	c.g.cfg.Logger.Info("took a snapshot", "bytes", size, "entries_kept", keep)
+	return errors.Join(it.Close(), c.g.reconfigure(func(rc *raft.ReloadableConfig) { rc.TrailingLogs = keep }))
 }
 
 // reconfigure changes raft's settings; several goroutines do.

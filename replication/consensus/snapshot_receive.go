@@ -147,6 +147,7 @@ func (i *installer) install(q *raft.InstallSnapshotRequest, dir string) (any, er
 	answers := make(chan raft.RPCResponse, 1)
 	a, err := i.g.wire.handle(raft.RPC{Command: q, Reader: archive, RespChan: answers}, answers)
 	if r, ok := a.Response.(*raft.InstallSnapshotResponse); ok && r.Success {
+		i.g.cfg.Logger.Info("installed a snapshot", "index", q.LastLogIndex, "bytes", q.Size)
 		i.copying.End()
 	}
 	return a.Response, errors.Join(err, a.Error)

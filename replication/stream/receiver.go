@@ -201,5 +201,9 @@ func (r *Receiver) restore(
 	if _, err := io.Copy(io.Discard, body); err != nil {
 		return fmt.Errorf("read the rest of the checkpoint: %w", err)
 	}
-	return r.Machine.Restore(r.staging())
+	if err := r.Machine.Restore(r.staging()); err != nil {
+		return err
+	}
+	r.Logger.Info("installed a checkpoint", "index", r.Machine.Applied().Index, "bytes", r.Copying().Bytes)
+	return nil
 }

@@ -1,0 +1,160 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
+)
+
+// recoveryTimeout is how long a cluster without faults may take to reach a wanted state, on a busy machine.
+const recoveryTimeout = 2 * time.Minute
+
+type server struct {
+	index                          int
+	bolt, http, listen, advertised string
+	command                        []string
+	log                            string
+	process                        *exec.Cmd // nil while it is down
+	driver                         neo4j.DriverWithContext
+}
+
+func (s *server) start() error {
+	out, err := os.OpenFile(s.log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+	if err != nil {
+		return err
+	}
+	cmd := exec.Command(s.command[0], s.command[1:]...)
+	cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), "NEO4J_AUTH="+user+"/"+password), out, out
+	if err = cmd.Start(); err == nil {
+		s.process = cmd
+	}
+	return errors.Join(err, out.Close())
+}
+
+// kill ends the process. It is an error if that had ended by itself.
+func (s *server) kill() error {
+	cmd := s.process
+	if s.process = nil; cmd == nil {
+		return nil
+	}
+	_ = cmd.Process.Kill()
+	_ = cmd.Wait()
+	if cmd.ProcessState.Exited() {
+		return fmt.Errorf("server %d crashed (%v); see %s", s.index, cmd.ProcessState, s.log)
+	}
+	return nil
+}
+
+func (s *server) signal(sig syscall.Signal) error { return s.process.Process.Signal(sig) }
+
+type cluster struct {
+	options
+	servers []*server
+	network *network
+	routed  neo4j.DriverWithContext // finds the leader
+}
+
+// withCluster runs test on a new cluster with one server for each element of regions, which are numbered from 0 to 2.
+func withCluster(ctx context.Context, o options, regions []int, test func(*cluster) error) (err error) {
+	c := &cluster{options: o}
+	var seeds, routers []string
+	for i := range regions {
+		s := &server{index: i, log: filepath.Join(o.dir, fmt.Sprintf("%d.log", i))}
+		s.bolt, s.http, s.listen, s.advertised = o.address(i), o.address(20+i), o.address(40+i), o.address(60+i)
+		c.servers, seeds, routers = append(c.servers, s), append(seeds, s.advertised), append(routers, s.bolt)
+	}
+	if c.network, err = newNetwork(c.servers); err != nil {
+		return err
+	}
+	defer c.network.close()
+	c.network.each(func(from, to int, l *link) {
+		if a, b := regions[from], regions[to]; o.wan && a != b {
+			l.delay = time.Duration(a+b) * 10 * time.Millisecond
+		}
+	})
+	for i, s := range c.servers {
+		s.command = c.command(s, regions[i], seeds)
+		if err := s.start(); err != nil {
+			return err
+		}
+		defer func() { err = errors.Join(err, s.kill()) }()
+		if s.driver, err = connect("bolt", s.bolt); err != nil {
+			return err
+		}
+	}
+	if c.routed, err = connect("neo4j", routers...); err != nil {
+		return err
+	}
+	if err := setTopology(ctx, c.routed, o.voters, len(regions)-o.voters); err != nil {
+		return err
+	}
+	return test(c)
+}
+
+func (o options) address(offset int) string { return fmt.Sprintf("127.0.0.1:%d", o.port+offset) }
+
+func (c *cluster) command(s *server, region int, seeds []string) []string {
+	command := []string{c.binary, "server", "--data", filepath.Join(c.dir, fmt.Sprint(s.index))}
+	mode := "PRIMARY"
+	if s.index >= c.voters {
+		mode = "SECONDARY"
+	}
+	for name, value := range map[string]any{
+		"server.name":                       fmt.Sprint("server", s.index),
+		"server.region":                     fmt.Sprint("region", region),
+		"server.bolt.listen_address":        s.bolt,
+		"server.http.listen_address":        s.http,
+		"server.cluster.listen_address":     s.listen,
+		"server.cluster.advertised_address": s.advertised,
+		"server.cluster.secret":             "the secret of the fault tests",
+		"server.directories.import":         c.dir,
+		"db.cluster.raft.log.retained_size": "256k", // so that snapshots are common
+		"dbms.cluster.endpoints":            strings.Join(seeds[:c.voters], ","),
+		"initial.server.mode_constraint":    mode,
+
+		"dbms.cluster.minimum_initial_system_primaries_count": c.voters,
+		"initial.dbms.default_primaries_count":                c.voters,
+		"initial.dbms.automatically_enable_free_servers":      true,
+	} {
+		command = append(command, "--set", fmt.Sprintf("%s=%v", name, value))
+	}
+	return command
+}
+
+// spread places n servers in three regions in turn.
+func spread(n int) (regions []int) {
+	for i := range n {
+		regions = append(regions, i%3)
+	}
+	return regions
+}
+
+// leader returns a server that believes it leads, or else the first.
+func (c *cluster) leader(ctx context.Context) *server {
+	for _, s := range c.servers {
+		ctx, cancel := context.WithTimeout(ctx, 300*time.Millisecond)
+		err := get(ctx, s.http, "/db/neo4j/cluster/writable", discard)
+		if cancel(); err == nil {
+			return s
+		}
+	}
+	return c.servers[0]
+}
+
+// logged counts a message in the logs of all servers.
+func (c *cluster) logged(message string) (count int) {
+	for _, s := range c.servers {
+		text, _ := os.ReadFile(s.log) // a missing log has none
+		count += bytes.Count(text, []byte(message))
+	}
+	return count
+}
