@@ -32,6 +32,8 @@ type world struct {
 	ways  sync.WaitGroup           // what is carried
 	keep  uint64                   // entries kept behind a snapshot; 0 means many
 	vain  int                      // dials of members that are down
+
+	adjust func(*Config) // of members that start; may be nil
 }
 
 // newWorld founds a group of members; oneWay gives the delays from the first to
@@ -245,7 +247,11 @@ func (w *world) term(from string) func(context.Context, string) (uint64, error) 
 }
 
 func (w *world) start(s string) {
-	g, err := Open(Config{Group: "db", Server: s, Log: w.logs[s], Dir: w.t.TempDir(), Machine: w.data[s], Network: from{w, s}, RTT: w.distance(), Distance: w.distance, Term: w.term(s), trailing: w.keep})
+	cfg := Config{Group: "db", Server: s, Log: w.logs[s], Dir: w.t.TempDir(), Machine: w.data[s], Network: from{w, s}, RTT: w.distance(), Distance: w.distance, Term: w.term(s), trailing: w.keep}
+	if w.adjust != nil {
+		w.adjust(&cfg)
+	}
+	g, err := Open(cfg)
 	if err != nil {
 		w.t.Fatal(err)
 	}

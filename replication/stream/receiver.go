@@ -102,7 +102,7 @@ func (r *Receiver) follow(ctx context.Context) error {
 		}
 		applied := r.Machine.Applied().Index
 		r.progress.applied(applied)
-		if err := writeFrame(raw, frameAck, binary.BigEndian.AppendUint64(nil, applied)); err != nil {
+		if err := writeFrame(conn, frameAck, binary.BigEndian.AppendUint64(nil, applied)); err != nil {
 			return fmt.Errorf("acknowledge: %w", err)
 		}
 	}
