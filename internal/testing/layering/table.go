@@ -29,9 +29,10 @@ var places = []place{
 	{"cypher/exec", 1, 3},
 	{"cypher/apoc", 1, 4},
 	{"cypher/cyphertest", 1, 5},
-	{"graphstore/fulltext", 1, 0},
-	{"graphstore/vector", 1, 0},
-	{"graphstore", 1, 1},
+	{"graphstore/internal/paged", 1, 0},
+	{"graphstore/fulltext", 1, 1},
+	{"graphstore/vector", 1, 1},
+	{"graphstore", 1, 2},
 	{"transport", 1, 0},
 	{"transport/transporttest", 1, 1},
 
