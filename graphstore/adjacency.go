@@ -34,40 +34,14 @@ func (tx *Tx) Expand(req *graph.ExpandRequest, out *graph.Adjacency) error {
 	ds := dirs(req.Direction)
 	for ; req.Source < len(req.Sources); req.Source++ {
 		id := req.Sources[req.Source]
-		n := tx.state.nodes.get(uint64(id))
 		if tx.reading() {
 			for _, d := range ds {
 				tx.readEdges(id, d, req.Types)
 			}
 		}
-		at := 0
-		if n != nil {
-			for _, d := range ds {
-				for i := range n.ends[d] {
-					te := &n.ends[d][i]
-					if len(req.Types) > 0 && !slices.Contains(req.Types, te.typ) {
-						continue
-					}
-					if at+int(te.n) <= req.Offset {
-						at += int(te.n)
-						continue
-					}
-					for c := range te.chunks() {
-						for _, e := range te.chunk(c) {
-							at++
-							if at <= req.Offset || (d == 1 && len(ds) == 2 && e.other == id) {
-								continue
-							}
-							if req.Limit > 0 && len(out.Rel) >= req.Limit {
-								req.Offset = at - 1
-								out.EndSource()
-								return nil
-							}
-							out.Add(e.rel, te.typ, e.other, d == 0)
-						}
-					}
-				}
-			}
+		if !tx.lost(id) && !tx.expandNode(id, ds, req, out) {
+			out.EndSource()
+			return nil
 		}
 		req.Offset = 0
 		out.EndSource()
@@ -75,53 +49,62 @@ func (tx *Tx) Expand(req *graph.ExpandRequest, out *graph.Adjacency) error {
 	return nil
 }
 
+// lost tells whether the transaction has deleted a node, whose edges stay until their relationships are deleted.
+func (tx *Tx) lost(id graph.NodeID) bool { return tx.deletedNodes != nil && tx.NodeDeleted(id) }
+
+// expandNode appends the edges of a node from req.Offset on. At the limit it moves req.Offset and returns false.
+func (tx *Tx) expandNode(id graph.NodeID, ds []int, req *graph.ExpandRequest, out *graph.Adjacency) bool {
+	edges, passed := &tx.state.edges, 0
+	var g group
+	for _, d := range ds {
+		for rest := edges.groups(id, d); rest != ""; {
+			if rest = g.cut(rest); !g.among(req.Types) {
+				continue
+			}
+			for from := max(0, req.Offset-passed); from < g.count; {
+				to := g.count
+				if req.Limit > 0 {
+					to = from + min(to-from, req.Limit-len(out.Rel))
+				}
+				if to == from {
+					req.Offset = passed + from
+					return false
+				}
+				edges.expand(groupKey{id, d, g.typ}, &g, from, to, d == 1 && len(ds) == 2, out)
+				from = to
+			}
+			passed += g.count
+		}
+	}
+	return true
+}
+
 // ExpandInto gives the relationships between from[i] and to[i], walking the end with fewer.
 func (tx *Tx) ExpandInto(from, to []graph.NodeID, dir graph.Direction, types []graph.TypeID, out *graph.Adjacency) error {
 	out.Reset()
 	ds := dirs(dir)
 	for i := range from {
-		a, b := tx.state.nodes.get(uint64(from[i])), tx.state.nodes.get(uint64(to[i]))
 		for _, d := range ds {
 			if tx.reading() {
 				tx.readPair(from[i], to[i], d, types)
 			}
-			if a == nil || b == nil || (d == 1 && len(ds) == 2 && from[i] == to[i]) {
+			if tx.lost(from[i]) || tx.lost(to[i]) || (d == 1 && len(ds) == 2 && from[i] == to[i]) {
 				continue
 			}
-			if a.degree(d, graph.AnyType) <= b.degree(1-d, graph.AnyType) {
-				tx.between(a, d, to[i], types, func(e edge, t graph.TypeID) { out.Add(e.rel, t, to[i], d == 0) })
-			} else {
-				tx.between(b, 1-d, from[i], types, func(e edge, t graph.TypeID) { out.Add(e.rel, t, to[i], d == 0) })
-			}
+			tx.state.edges.between(from[i], to[i], d, types, func(id graph.RelID, t graph.TypeID) { out.Add(id, t, to[i], d == 0) })
 			start, end := from[i], to[i]
 			if d == 1 {
 				start, end = end, start
 			}
-			tx.state.lateBetween(start, end, func(id graph.RelID, r *relRecord) {
-				if len(types) == 0 || slices.Contains(types, r.typ) {
-					out.Add(id, r.typ, to[i], d == 0)
+			tx.state.lateBetween(start, end, func(id graph.RelID, t graph.TypeID) {
+				if len(types) == 0 || slices.Contains(types, t) {
+					out.Add(id, t, to[i], d == 0)
 				}
 			})
 		}
 		out.EndSource()
 	}
 	return nil
-}
-
-func (tx *Tx) between(n *nodeRecord, dir int, other graph.NodeID, types []graph.TypeID, emit func(edge, graph.TypeID)) {
-	for i := range n.ends[dir] {
-		te := &n.ends[dir][i]
-		if len(types) > 0 && !slices.Contains(types, te.typ) {
-			continue
-		}
-		for c := range te.chunks() {
-			for _, e := range te.chunk(c) {
-				if e.other == other {
-					emit(e, te.typ)
-				}
-			}
-		}
-	}
 }
 
 func (tx *Tx) readPair(a, b graph.NodeID, dir int, types []graph.TypeID) {
@@ -139,26 +122,22 @@ func (tx *Tx) readPair(a, b graph.NodeID, dir int, types []graph.TypeID) {
 // Degree counts the relationships of each node.
 func (tx *Tx) Degree(ids []graph.NodeID, dir graph.Direction, types []graph.TypeID, out []int64) error {
 	tx.state.linked()
-	ds := dirs(dir)
+	ds, counted := dirs(dir), types
+	if slices.Contains(types, graph.AnyType) {
+		counted = nil
+	}
 	for i, id := range ids {
 		out[i] = 0
-		n := tx.state.nodes.get(uint64(id))
 		for _, d := range ds {
 			if tx.reading() {
 				tx.readEdges(id, d, types)
 			}
-			if n == nil {
-				continue
-			}
-			if len(types) == 0 {
-				out[i] += int64(n.degree(d, graph.AnyType))
-			}
-			for _, t := range types {
-				out[i] += int64(n.degree(d, t))
+			if !tx.lost(id) {
+				out[i] += int64(tx.state.edges.degree(id, d, counted))
 			}
 		}
-		if len(ds) == 2 && n != nil {
-			tx.between(n, 0, id, types, func(edge, graph.TypeID) { out[i]-- }) // a loop counts once
+		if len(ds) == 2 && out[i] > 0 {
+			tx.state.edges.between(id, id, 0, counted, func(graph.RelID, graph.TypeID) { out[i]-- }) // a loop counts once
 		}
 	}
 	return nil
@@ -170,7 +149,7 @@ func (tx *Tx) NodeCount(label graph.LabelID) int64 {
 		if tx.reading() {
 			tx.fp.read(mix(fpLabel, noLabel))
 		}
-		return int64(tx.state.nodes.n)
+		return int64(tx.state.nodes.Len())
 	}
 	if tx.reading() {
 		tx.fp.read(mix(fpLabel, tx.labelHash(label)))
@@ -186,7 +165,7 @@ func (tx *Tx) RelCount(start graph.LabelID, typ graph.TypeID, end graph.LabelID)
 	if tx.reading() {
 		tx.fp.read(mix(fpType, tx.typeHash(typ)))
 	}
-	n := int64(tx.state.rels.n)
+	n := int64(tx.state.rels.Len())
 	if typ != graph.AnyType {
 		n = 0
 		if s := tx.state.typeSet(typ); s != nil {

@@ -88,7 +88,6 @@ func (s *Store) applyBatch(entries []replication.Entry, results []replication.Re
 func (s *Store) applyAll(entries []replication.Entry, results []replication.Result, bad map[int]error) (failed int, err error) {
 	current := s.state.Load()
 	st := current.fork()
-	st.gen.applied = true
 	st.touched = &touched{}
 	var ids []appliedID
 	for i, e := range entries {

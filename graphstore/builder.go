@@ -71,28 +71,41 @@ func (b *Builder) token(kind tokenKind, name string) uint32 {
 	return id
 }
 
-// Node adds a node; it sorts labels and props, and null is no property.
+// Node adds a node; it sorts labels and props, and null is no property. A key that has two values is a
+// *DuplicateKeyError, here and in Relationship, and nothing is added.
 func (b *Builder) Node(labels []graph.LabelID, props []graph.Property) (graph.NodeID, error) {
+	props, err := b.sorted(props)
+	if err != nil {
+		return 0, err
+	}
 	slices.Sort(labels)
 	id := b.st.nextNode
 	b.st.nextNode++
-	n := nodeRecord{labels: slices.Compact(labels), props: sorted(props)}
-	b.value = n.append(b.value[:0])
+	b.value = appendProps(appendNodeHead(append(b.value[:0], recordVersion), slices.Compact(labels)), props)
 	return graph.NodeID(id), b.put(0, id)
 }
 
 // Relationship adds a relationship between nodes that were added before.
 func (b *Builder) Relationship(t graph.TypeID, start, end graph.NodeID, props []graph.Property) error {
+	props, err := b.sorted(props)
+	if err != nil {
+		return err
+	}
 	id := b.st.nextRel
 	b.st.nextRel++
-	r := relRecord{typ: t, start: start, end: end, props: sorted(props)}
-	b.value = r.append(b.value[:0])
+	b.value = appendProps(appendRelHead(append(b.value[:0], recordVersion), t, start, end), props)
 	return b.put(1, id)
 }
 
-func sorted(props []graph.Property) []graph.Property {
+func (b *Builder) sorted(props []graph.Property) ([]graph.Property, error) {
 	slices.SortFunc(props, func(a, b graph.Property) int { return int(a.Key) - int(b.Key) })
-	return slices.DeleteFunc(props, func(p graph.Property) bool { return p.Value.IsNull() })
+	props = slices.DeleteFunc(props, func(p graph.Property) bool { return p.Value.IsNull() })
+	for i := 1; i < len(props); i++ {
+		if props[i].Key == props[i-1].Key {
+			return nil, &DuplicateKeyError{Key: b.st.tokens[keyToken].name(uint32(props[i].Key))}
+		}
+	}
+	return props, nil
 }
 
 // put writes b.value as the record of an id.

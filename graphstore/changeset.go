@@ -208,7 +208,7 @@ func (s *state) replay(changeset []byte) error {
 			if uint64(id) >= s.nextRel {
 				return fmt.Errorf("%w: relationship %d was never leased", ErrBadChangeset, id)
 			}
-			if s.nodes.get(uint64(start)) == nil || s.nodes.get(uint64(end)) == nil {
+			if !s.nodes.Has(uint64(start)) || !s.nodes.Has(uint64(end)) {
 				return fmt.Errorf("%w: relationship %d has no nodes", ErrBadChangeset, id)
 			}
 			s.createRel(id, t, start, end)

@@ -1,79 +1,61 @@
 package graphstore
 
 import (
-	"sync/atomic"
+	"encoding/binary"
+	"math"
+	"slices"
 
 	"graticule/graph"
+	"graticule/graphstore/internal/paged"
 )
 
-// Property columns are derived from node records, one leaf page (64 nodes) and
-// key at a time, when a read of many nodes first asks for them: a scan then
-// reads eight bytes a value in a row instead of following three pointers. They
-// hang on the page, which never changes once its state is published, so nobody
-// keeps them right: a write copies the page, and the copy has none.
+// A column holds one property of the packed nodes of a span, so that a scan reads eight bytes per value instead of
+// parsing rows. It is a memo in the page cache, made once enough reads have asked for it. Nobody keeps it up to date:
+// changed rows are read directly, and packing the span drops it.
+//
+// Layout: a word per node, a kind per node, then encoded values. The word has the
+// bits of a boolean or number. For kindOther it has the offset and length of the encoded value, or 0 if that is long.
+type column string
 
-// columns are those of one leaf page; a new slice for each addition.
-type columns struct {
-	list atomic.Pointer[[]*leafColumn]
-	cold atomic.Uint32 // values read without a column
-}
+const (
+	columnKinds  = 8 * paged.SpanSize
+	columnHeader = columnKinds + paged.SpanSize
 
-type leafColumn struct {
-	key    graph.KeyID
-	values graph.Column // radixSize of them; null where there is no node
-}
+	columnValueMax            = 64
+	kindOther      graph.Kind = 0xff
+)
 
-// warmUp is how many single values are read from a page before it gets a
-// column: as many as making the column reads.
-const warmUp = radixSize
-
-// leafAt gives the page of a node, nil when there is none.
-func (r *radix[T]) leafAt(i uint64) *leafPage[T] {
-	m := i / midSpan
-	if m >= uint64(len(r.root)) || r.root[m] == nil {
-		return nil
-	}
-	return r.root[m].kids[(i>>radixBits)%radixSize]
-}
-
-func (c *columns) of(key graph.KeyID) *leafColumn {
-	if list := c.list.Load(); list != nil {
-		for _, x := range *list {
-			if x.key == key {
-				return x
+func makeColumn(span *paged.Span, key graph.KeyID) []byte {
+	b := make([]byte, columnHeader)
+	span.EachPacked(func(slot int, r string) {
+		encoded := row(r).encoded(key)
+		kind, word := graph.KindNull, uint64(0)
+		if encoded != "" {
+			kind = graph.Kind(encoded[0])
+		}
+		switch kind {
+		case graph.KindNull:
+		case graph.KindBool:
+			word = uint64(encoded[1])
+		case graph.KindInt:
+			word = uint64(decodeValue(encoded).AsInt())
+		case graph.KindFloat:
+			word = math.Float64bits(decodeValue(encoded).AsFloat())
+		default:
+			if kind = kindOther; len(encoded) <= columnValueMax {
+				word = uint64(len(b))<<8 | uint64(len(encoded))
+				b = append(b, encoded...)
 			}
 		}
-	}
-	return nil
+		binary.LittleEndian.PutUint64(b[8*slot:], word)
+		b[columnKinds+slot] = byte(kind)
+	})
+	return b
 }
 
-// column gives the column of a page that is published, making it where it is missing.
-func column(p *leafPage[nodeRecord], key graph.KeyID) *leafColumn {
-	if x := p.columns.of(key); x != nil {
-		return x
-	}
-	x := &leafColumn{key: key}
-	for _, n := range p.vals {
-		if n == nil {
-			x.values.Append(graph.Null)
-		} else {
-			x.values.Append(propOf(n.props, key))
-		}
-	}
-	for {
-		old := p.columns.list.Load()
-		var list []*leafColumn
-		if old != nil {
-			list = append(list, *old...)
-		}
-		list = append(list, x)
-		if p.columns.list.CompareAndSwap(old, &list) {
-			return x
-		}
-		if there := p.columns.of(key); there != nil {
-			return there
-		}
-	}
+func (c column) at(id graph.NodeID) (graph.Kind, uint64) {
+	header, slot := (*[columnHeader]byte)(paged.Bytes(string(c))), id%paged.SpanSize
+	return graph.Kind(header[columnKinds+slot]), binary.LittleEndian.Uint64(header[8*slot : 8*slot+8])
 }
 
 // NodeColumn fills out with one property of many nodes. Runs of ids from one
@@ -85,53 +67,76 @@ func (tx *Tx) NodeColumn(ids []graph.NodeID, key graph.KeyID, out *graph.Column)
 			tx.fp.read(mix(fpNodeProp, uint64(id), tx.keyHash(key)))
 		}
 	}
-	for i := 0; i < len(ids); {
-		at := uint64(ids[i]) >> radixBits
-		end := i + 1
-		for end < len(ids) && uint64(ids[end])>>radixBits == at {
-			end++
-		}
-		page := tx.state.nodes.leafAt(uint64(ids[i]))
-		switch {
-		case page == nil:
-			out.Repeat(graph.Null, end-i)
-		case tx.cfg.Write && page.gen == tx.state.gen: // may still change
-			tx.appendProps(page, ids[i:end], key, out)
-		default:
-			x := page.columns.of(key)
-			if x == nil {
-				if end-i < warmUp/4 && page.columns.cold.Add(uint32(end-i)) < warmUp {
-					tx.appendProps(page, ids[i:end], key, out)
-					break
-				}
-				x = column(page, key)
+	out.Bits = slices.Grow(out.Bits, len(ids))
+	for len(ids) > 0 {
+		number := ids[0] / paged.SpanSize
+		span := tx.state.nodes.Span(uint64(ids[0]))
+		var c column
+		if span != nil {
+			if c = column(span.Memo(uint32(key))); c == "" {
+				c = tx.columnIfWorthwhile(span, key, ids)
 			}
-			appendColumn(out, &x.values, ids[i:end])
 		}
-		i = end
+		for len(ids) > 0 && ids[0]/paged.SpanSize == number {
+			if c == "" || span.Changed(uint64(ids[0])) {
+				out.Append(tx.value(tx.state.nodes.get(uint64(ids[0])).encoded(key)))
+			} else if n := c.appendBits(span, ids, out); n > 0 {
+				ids = ids[n:]
+				continue
+			} else {
+				out.Append(tx.columnValue(c, ids[0], key))
+			}
+			ids = ids[1:]
+		}
 	}
 	return nil
 }
 
-func (tx *Tx) appendProps(page *leafPage[nodeRecord], ids []graph.NodeID, key graph.KeyID, out *graph.Column) {
-	for _, id := range ids {
-		if n := page.vals[id%radixSize]; n != nil {
-			out.Append(propOf(n.props, key))
-		} else {
-			out.Append(graph.Null)
-		}
+func (tx *Tx) columnIfWorthwhile(span *paged.Span, key graph.KeyID, ids []graph.NodeID) column {
+	run := 1
+	for run < len(ids) && ids[run]/paged.SpanSize == ids[0]/paged.SpanSize {
+		run++
 	}
+	if !span.WorthMemo(run) {
+		return ""
+	}
+	b := makeColumn(span, key)
+	span.SetMemo(tx.state.file, uint32(key), b)
+	return column(paged.String(b))
 }
 
-func appendColumn(out, from *graph.Column, ids []graph.NodeID) {
-	if !from.Boxed && !from.Mixed && !out.Boxed && !out.Mixed && (len(out.Bits) == 0 || out.Kind == from.Kind) {
-		out.Kind = from.Kind
-		for _, id := range ids {
-			out.Bits = append(out.Bits, from.Bits[id%radixSize])
+// appendBits appends values for as long as they are in the span and of the one kind that out has, and returns their
+// number. out.Bits has room for all ids.
+func (c column) appendBits(span *paged.Span, ids []graph.NodeID, out *graph.Column) int {
+	if out.Boxed || out.Mixed {
+		return 0
+	}
+	bits := out.Bits[len(out.Bits):][:len(ids)]
+	n, number, want, clean := 0, ids[0]/paged.SpanSize, out.Kind, span.Clean()
+	for ; n < len(ids); n++ {
+		id := ids[n]
+		kind, word := c.at(id)
+		if kind != want || id/paged.SpanSize != number || !clean && span.Changed(uint64(id)) {
+			break
 		}
-		return
+		bits[n] = word
 	}
-	for _, id := range ids {
-		out.AppendFrom(from, int(id%radixSize))
+	out.Bits = out.Bits[:len(out.Bits)+n]
+	return n
+}
+
+func (tx *Tx) columnValue(c column, id graph.NodeID, key graph.KeyID) graph.Value {
+	switch kind, word := c.at(id); {
+	case kind == graph.KindNull:
+		return graph.Null
+	case kind == graph.KindBool:
+		return graph.Bool(word == 1)
+	case kind == graph.KindInt:
+		return graph.Int(int64(word))
+	case kind == graph.KindFloat:
+		return graph.Float(math.Float64frombits(word))
+	case word != 0:
+		return tx.value(string(c[word>>8:][:word&0xff]))
 	}
+	return tx.value(tx.state.nodes.get(uint64(id)).encoded(key))
 }

@@ -145,17 +145,12 @@ func (s *state) checkEntity(d graph.Constraint, id uint64) error {
 	if d.EnforcedLabel != "" {
 		return s.checkLabel(d, id)
 	}
-	var props []graph.Property
-	if d.Relationship {
-		props = s.rels.get(id).props
-	} else {
-		props = s.nodes.get(id).props
-	}
+	entity := s.entity(d.Relationship, id)
 	values := make([]graph.Value, len(d.Properties))
 	missing := false
 	for i, p := range d.Properties {
 		if key, ok := s.tokens[keyToken].id(p); ok {
-			values[i] = propOf(props, graph.KeyID(key))
+			values[i] = entity.prop(graph.KeyID(key))
 		}
 		missing = missing || values[i].IsNull()
 	}

@@ -1,22 +1,21 @@
-// Package graphstore is one copy of one graph database: durable in Pebble, and
-// whole in memory as immutable, copy-on-write pages.
+// Package graphstore is one replica of one graph database. Its records are durable in Pebble; queries read
+// copy-on-write pages that are derived from them and loaded on demand (internal/paged).
 //
-// Data flow. A state (state.go) is the graph at one position: radix pages of
-// node and relationship records with their adjacency, bitmaps of labels and
-// types, range indexes, tokens and schema. Begin hands a transaction the newest
-// state; a write transaction forks it and changes its fork through the same
-// mutators that Apply uses, while it records the operations (changeset.go) and
-// the hashes of what it read and wrote (footprint.go). Prepare turns that into a
-// Commit; the leader checks it against its Window (window.go) and replicates
-// it; Apply (apply.go) replays the operations on a fork of the newest state and
-// publishes the fork. The touched records and the applied position follow some
-// milliseconds later in one Pebble batch (save.go). Pebble is not synced on its own:
-// the raft log is, and a crash replays it from the position in the batch.
+// Data flow. A state (state.go) is the graph at one position: tables of node and relationship rows (row.go), adjacency
+// (edges.go), bitmaps of labels and types, indexes, tokens and schema. Begin hands a transaction the newest state; a
+// write transaction forks it and changes its fork through the same mutators that Apply uses, while it records the
+// operations (changeset.go) and the hashes of what it read and wrote (footprint.go). Prepare turns that into a Commit;
+// the leader checks it against its Window (window.go) and replicates it; Apply (apply.go) replays the operations on a
+// fork of the newest state and publishes the fork. The touched records and the applied position follow some
+// milliseconds later in one Pebble batch (save.go). Pebble is not synced on its own: the raft log is, and a crash
+// replays it from the position in the batch.
 //
-// Goroutines: one that saves while there is something to, and those that fill
-// indexes (populate.go). Locks: Store.applyMu (Apply, Checkpoint, Restore) before
-// unsaved.saving before unsaved.mu, and before Store.lockMu (lock table); the state
-// pointer is atomic. Readers take no lock.
+// Start. A manifest (manifest.go) names the pages of one saved state, and a journal (journal.go) the records saved
+// since. Open reads both (load.go); if they do not lead to Pebble's position it rebuilds the pages (rebuild.go).
+//
+// Goroutines: one that saves and one that writes a manifest while there is need, and those that fill indexes
+// (populate.go). Locks: Store.applyMu (Apply, Checkpoint, Restore) before pageFiles.writing before unsaved.saving
+// before unsaved.mu, and before the lock table's; the state pointer is atomic. Readers lock only on a cache miss.
 //
 // It must not import raft, transport, cypher or any floor above.
 package graphstore

@@ -31,6 +31,8 @@ var (
 	ErrTooLarge = errors.New("the transaction changes more than one entry of the log may hold")
 	// ErrDamaged means files or records that cannot be read back.
 	ErrDamaged = errors.New("the store is damaged")
+	// ErrClosed means that the store was closed, and its pages can no longer be read.
+	ErrClosed = errors.New("the store is closed")
 	// ErrNotAVector means a vector that the similarity of an index cannot compare.
 	ErrNotAVector = errors.New("the vector must only contain finite values, and for cosine similarity not only zeros")
 	// ErrNotStorable means a value that cannot be a property.
@@ -43,6 +45,13 @@ type TokenNameError struct{ Name string }
 // Error tells the name.
 func (e *TokenNameError) Error() string {
 	return fmt.Sprintf("'%s' is not a valid token name. Token names cannot be empty or contain any null-bytes.", e.Name)
+}
+
+// DuplicateKeyError means two values for one property of a node or relationship.
+type DuplicateKeyError struct{ Key string }
+
+func (e *DuplicateKeyError) Error() string {
+	return fmt.Sprintf("the property %q is given twice for one node or relationship", e.Key)
 }
 
 // MissingNodeError means a relationship to a node that is not there.

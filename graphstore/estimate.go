@@ -6,6 +6,7 @@ import (
 	"sort"
 
 	"graticule/graph"
+	"graticule/graphstore/internal/paged"
 )
 
 // What a planner asks. Nothing here counts as read by the transaction: a plan
@@ -14,7 +15,7 @@ import (
 // EstimateNodes gives the number of nodes with a label (graph.AnyLabel: all).
 func (tx *Tx) EstimateNodes(label graph.LabelID) int64 {
 	if label == graph.AnyLabel {
-		return int64(tx.state.nodes.n)
+		return int64(tx.state.nodes.Len())
 	}
 	if s := tx.state.labelSet(label); s != nil {
 		return s.n
@@ -30,7 +31,7 @@ func (tx *Tx) FixedNodes(label graph.LabelID) (n int64, ok bool) {
 // EstimateRels gives the number of relationships of a type (graph.AnyType: all).
 func (tx *Tx) EstimateRels(typ graph.TypeID) int64 {
 	if typ == graph.AnyType {
-		return int64(tx.state.rels.n)
+		return int64(tx.state.rels.Len())
 	}
 	if s := tx.state.typeSet(typ); s != nil {
 		return s.n
@@ -65,16 +66,8 @@ func (tx *Tx) EstimateDegree(label graph.LabelID, dir graph.Direction, types []g
 	tx.state.linked()
 	total := 0
 	for _, id := range ids {
-		rec := tx.state.nodes.get(uint64(id))
 		for _, d := range dirs(dir) {
-			if len(types) == 0 {
-				total += rec.degree(d, graph.AnyType)
-			}
-			for i, t := range types {
-				if !slices.Contains(types[:i], t) {
-					total += rec.degree(d, t)
-				}
-			}
+			total += tx.state.edges.degree(id, d, types)
 		}
 	}
 	return min(float64(total)/float64(max(1, len(ids))), all/nodes)
@@ -83,11 +76,7 @@ func (tx *Tx) EstimateDegree(label graph.LabelID, dir graph.Direction, types []g
 // sample fills buf with nodes that have a label (graph.AnyLabel: any) and stand
 // at equal distances between the first and the last of them.
 func (tx *Tx) sample(label graph.LabelID, buf []graph.NodeID) []graph.NodeID {
-	limit := uint64(len(tx.state.nodes.root)) * midSpan
-	after := func(id uint64) (uint64, bool) {
-		at, _, ok := tx.state.nodes.next(id)
-		return at, ok
-	}
+	limit, after := tx.state.nodes.Limit(), tx.state.nodes.Next
 	if label != graph.AnyLabel {
 		s := tx.state.labelSet(label)
 		if s == nil {
@@ -156,35 +145,7 @@ func (tx *Tx) EstimatePerValue(id graph.IndexID) float64 {
 func (r *rangeSet) sameValue(at int) int {
 	entry, _ := r.tree.At(at)
 	value := entry[:len(entry)-8]
-	same := func(i int) bool {
-		e, ok := r.tree.At(i)
-		return ok && len(e) == len(entry) && e[:len(e)-8] == value
-	}
-	// Values stand together: steps double until they leave them, then halve.
-	edge := func(sign int) int {
-		step := 1
-		for same(at + sign*step) {
-			step *= 2
-		}
-		in := step / 2
-		for out := step; out-in > 1; {
-			if mid := (in + out) / 2; same(at + sign*mid) {
-				in = mid
-			} else {
-				out = mid
-			}
-		}
-		return in
-	}
-	return edge(-1) + edge(1) + 1
-}
-
-// rank gives how many entries are less than key.
-func (r *rangeSet) rank(key string) int {
-	return sort.Search(r.len(), func(i int) bool {
-		e, _ := r.tree.At(i)
-		return e >= key
-	})
+	return r.tree.Rank(value+paged.IDKey(math.MaxUint64)) - r.tree.Rank(value)
 }
 
 // EstimateEntries gives how many entities a range index has in a range; ok=false
@@ -206,9 +167,9 @@ func (tx *Tx) EstimateEntries(id graph.IndexID, q graph.RangeQuery) (n int64, ok
 	}
 	high := r.len()
 	if b.high != "" {
-		high = r.rank(b.high)
+		high = r.tree.Rank(b.high)
 	}
-	return int64(max(0, high-r.rank(b.low))), true
+	return int64(max(0, high-r.tree.Rank(b.low))), true
 }
 
 const shareSamples = 64
@@ -227,7 +188,7 @@ func (tx *Tx) EstimateShare(label graph.LabelID, key graph.KeyID, q graph.RangeQ
 	var entry []byte
 	for _, id := range ids {
 		rec := tx.state.nodes.get(uint64(id))
-		if entry = appendOrder(entry[:0], propOf(rec.props, key)); some && len(entry) > 0 && b.match(string(entry)) {
+		if entry = appendOrder(entry[:0], rec.prop(key)); some && len(entry) > 0 && b.match(string(entry)) {
 			hits++
 		}
 	}

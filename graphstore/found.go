@@ -21,7 +21,7 @@ func Found(dir string, incarnation uint64) error {
 		return fmt.Errorf("open the first state: %w", err)
 	}
 	s.db = db
-	err = s.found(incarnation)
+	err = errors.Join(s.cfg.folder().removePages(), s.found(incarnation))
 	return errors.Join(err, db.Close())
 }
 

@@ -54,13 +54,13 @@ func dependence(d graph.Constraint) string {
 func (s *state) checkLabel(d graph.Constraint, id uint64) error {
 	node := graph.NodeID(id)
 	if d.Relationship {
-		node = s.rels.get(id).end
+		node = s.rels.get(id).ends().End
 		if d.Type == graph.ConstraintRelSource {
-			node = s.rels.get(id).start
+			node = s.rels.get(id).ends().Start
 		}
 	}
 	l, known := s.tokens[labelToken].id(d.EnforcedLabel)
-	if n := s.nodes.get(uint64(node)); known && n != nil && n.hasLabel(graph.LabelID(l)) {
+	if known && s.labelSet(graph.LabelID(l)).has(uint64(node)) {
 		return nil
 	}
 	return &ConstraintError{Constraint: d, Entity: id, Existing: uint64(node)}
@@ -76,11 +76,11 @@ func (tx *Tx) checkEnds(d graph.Constraint) error {
 		dir = 0
 	}
 	for id := range tx.createdRels {
-		r := tx.state.rels.get(uint64(id))
-		if r == nil || !known || uint32(r.typ) != t {
+		r := tx.state.relEnds(id)
+		if !r.Exists || !known || uint32(r.Type) != t {
 			continue
 		}
-		end := []graph.NodeID{r.start, r.end}[dir]
+		end := []graph.NodeID{r.Start, r.End}[dir]
 		tx.fp.read(mix(fpNodeLabel, uint64(end), xxhash.Sum64String(d.EnforcedLabel)))
 		if err := tx.state.checkLabel(d, uint64(id)); err != nil {
 			return err
@@ -93,18 +93,12 @@ func (tx *Tx) checkEnds(d graph.Constraint) error {
 	tx.state.linked()
 	for _, id := range tx.changedNodes.sorted() {
 		before, now := tx.base.nodes.get(uint64(id)), tx.state.nodes.get(uint64(id))
-		if before == nil || now == nil || !before.hasLabel(graph.LabelID(l)) || now.hasLabel(graph.LabelID(l)) {
+		if now == "" || !before.hasLabel(graph.LabelID(l)) || now.hasLabel(graph.LabelID(l)) {
 			continue
 		}
 		tx.fp.read(mix(fpEdges, uint64(id), xxhash.Sum64String(d.Label), uint64(dir)))
-		e := now.edges(dir, graph.TypeID(t))
-		if e == nil || !known {
-			continue
-		}
-		for c := range e.chunks() {
-			if chunk := e.chunk(c); len(chunk) > 0 {
-				return tx.state.checkLabel(d, uint64(chunk[0].rel))
-			}
+		if rel, ok := tx.state.edges.first(id, dir, []graph.TypeID{graph.TypeID(t)}, func(graph.RelID) bool { return true }); ok && known {
+			return tx.state.checkLabel(d, uint64(rel))
 		}
 	}
 	return nil

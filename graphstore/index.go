@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"graticule/graph"
+	"graticule/graphstore/internal/paged"
 	"graticule/internal/snapmap"
 )
 
@@ -33,6 +34,12 @@ type structure interface {
 	// mean that the index does not cover the entity.
 	change(id uint64, before, after []graph.Value)
 	len() int
+	// place puts an empty structure into a file.
+	place(f *paged.File)
+	// unread lists the trees that change only writes to when it adds an entity. A first filling sorts their keys.
+	unread() []*paged.Tree
+	encode(e *paged.Encoder)
+	decode(d *paged.Decoder)
 }
 
 // A seeker is a structure that answers range queries: with all entities that
@@ -45,7 +52,13 @@ type seeker interface {
 type idCursor interface{ next(buf []uint64) int }
 
 // newStructure makes an empty structure for an index.
-func newStructure(d graph.Index) structure {
+func newStructure(d graph.Index, f *paged.File) structure {
+	body := structureFor(d)
+	body.place(f)
+	return body
+}
+
+func structureFor(d graph.Index) structure {
 	switch d.Type {
 	case graph.IndexFulltext:
 		return newTextSet(d)
@@ -68,25 +81,23 @@ type schema struct {
 
 func (x *index) covers(token uint32) bool { return slices.Contains(x.labels, token) }
 
-func (x *index) coversAny(labels []graph.LabelID) bool {
-	return slices.ContainsFunc(labels, func(l graph.LabelID) bool { return x.covers(uint32(l)) })
+func (x *index) coversEntity(r row) bool {
+	if x.def.Relationship {
+		return r != "" && x.covers(uint32(r.ends().Type))
+	}
+	return slices.ContainsFunc(r.labels(new(labelRoom)[:0]), func(l graph.LabelID) bool { return x.covers(uint32(l)) })
 }
 
 // values appends the values of the index's keys to buf.
-func (x *index) values(props []graph.Property, buf []graph.Value) []graph.Value {
+func (x *index) values(r row, buf []graph.Value) []graph.Value {
 	for _, k := range x.keys {
-		buf = append(buf, propOf(props, k))
+		buf = append(buf, r.prop(k))
 	}
 	return buf
 }
 
 func all(values []graph.Value) bool {
 	return len(values) > 0 && !slices.ContainsFunc(values, graph.Value.IsNull)
-}
-
-// identical tells whether a change from a to b is none.
-func identical(a, b []graph.Value) bool {
-	return slices.EqualFunc(a, b, func(x, y graph.Value) bool { return x.Kind() == y.Kind() && graph.Compare(x, y) == 0 })
 }
 
 // ownedIndex gives the index for changing it.
@@ -135,45 +146,39 @@ func (s *state) indexesKey(key graph.KeyID) bool {
 	return slices.Contains(s.indexedKeys.keys, key)
 }
 
-func (s *state) reindexNode(id graph.NodeID, oldLabels []graph.LabelID, oldProps []graph.Property, labels []graph.LabelID, props []graph.Property, key graph.KeyID) {
+// reindex brings the indexes up to date with a change of an entity.
+func (s *state) reindex(relationship bool, id uint64, before, after row, key graph.KeyID) {
+	if key != anyKey && !s.indexesKey(key) || before.props() == "" && after.props() == "" {
+		return
+	}
 	for xid, x := range s.indexes {
-		if x.def.Relationship || (key != anyKey && !slices.Contains(x.keys, key)) {
+		if x.def.Relationship != relationship || key != anyKey && !slices.Contains(x.keys, key) {
 			continue
 		}
-		was, is := x.coversAny(oldLabels), x.coversAny(labels)
-		if was || is {
-			s.reindex(xid, uint64(id), was, oldProps, is, props)
+		was, is := before, after
+		if !x.coversEntity(was) {
+			was = ""
+		}
+		if !x.coversEntity(is) {
+			is = ""
+		}
+		if slices.ContainsFunc(x.keys, func(k graph.KeyID) bool { return was.encoded(k) != is.encoded(k) }) {
+			s.changeEntry(xid, id, was, is)
 		}
 	}
 }
 
-func (s *state) reindexRel(id graph.RelID, t graph.TypeID, oldProps, props []graph.Property, key graph.KeyID) {
-	for xid, x := range s.indexes {
-		if x.def.Relationship && x.covers(uint32(t)) && (key == anyKey || slices.Contains(x.keys, key)) {
-			s.reindex(xid, uint64(id), true, oldProps, true, props)
-		}
-	}
-}
-
-func (s *state) reindex(xid graph.IndexID, id uint64, was bool, oldProps []graph.Property, is bool, props []graph.Property) {
+func (s *state) changeEntry(xid graph.IndexID, id uint64, was, is row) {
 	x := s.indexes[xid]
 	if x.body == nil {
 		s.ownedIndex(xid).changed.Set(id, s.position.Index)
 		return
 	}
-	var buf [8]graph.Value
-	var before, after []graph.Value
-	if was {
-		before = x.values(oldProps, buf[:0:4])
+	n := len(x.keys)
+	both := x.values(is, x.values(was, make([]graph.Value, 0, 2*n)))
+	if before, after := both[:n], both[n:]; x.body.holds(before) || x.body.holds(after) {
+		s.ownedIndex(xid).body.change(id, before, after)
 	}
-	if is {
-		after = x.values(props, buf[4:4])
-	}
-	had, has := x.body.holds(before), x.body.holds(after)
-	if (!had && !has) || (had && has && identical(before, after)) {
-		return
-	}
-	s.ownedIndex(xid).body.change(id, before, after)
 }
 
 // eachCovered calls f for the entities an index covers, with the values of its keys.
@@ -187,7 +192,7 @@ func (s *state) eachCovered(x *index, f func(id uint64, values []graph.Value) er
 				if s.coveredBefore(x, id, i) {
 					continue
 				}
-				values = x.values(s.propsOf(x, id), values[:0])
+				values = x.values(s.entity(x.def.Relationship, id), values[:0])
 				if err := f(id, values); err != nil {
 					return err
 				}
@@ -217,29 +222,17 @@ func (s *state) coveredBefore(x *index, id uint64, n int) bool {
 	return slices.ContainsFunc(x.labels[:n], func(l uint32) bool { return rec.hasLabel(graph.LabelID(l)) })
 }
 
-func (s *state) propsOf(x *index, id uint64) []graph.Property {
-	if x.def.Relationship {
-		if r := s.rels.get(id); r != nil {
-			return r.props
-		}
-	} else if n := s.nodes.get(id); n != nil {
-		return n.props
+func (s *state) entity(relationship bool, id uint64) row {
+	if relationship {
+		return s.rels.get(id)
 	}
-	return nil
+	return s.nodes.get(id)
 }
 
 // valuesOf gives the values an index has of an entity, none when it does not cover it.
 func (s *state) valuesOf(x *index, id uint64) []graph.Value {
-	if x.def.Relationship {
-		r := s.rels.get(id)
-		if r == nil || !x.covers(uint32(r.typ)) {
-			return nil
-		}
-		return x.values(r.props, nil)
+	if r := s.entity(x.def.Relationship, id); x.coversEntity(r) {
+		return x.values(r, nil)
 	}
-	n := s.nodes.get(id)
-	if n == nil || !x.coversAny(n.labels) {
-		return nil
-	}
-	return x.values(n.props, nil)
+	return nil
 }

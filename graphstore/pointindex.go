@@ -5,7 +5,7 @@ import (
 	"math"
 
 	"graticule/graph"
-	"graticule/internal/snapmap"
+	"graticule/graphstore/internal/paged"
 )
 
 // A curveSet is what a POINT index keeps: points in the order of a Z curve (G. M.
@@ -13,12 +13,26 @@ import (
 // system. The first 21 bits of each coordinate, in an order-preserving form, are
 // interleaved; a box is a few ranges of the curve. Whoever asks checks the answers.
 type curveSet struct {
-	curve *snapmap.Keys // system and place on the curve in eight bytes each, then id
+	curve paged.Tree // system and place on the curve in eight bytes each, then id
 }
 
-func newCurveSet() *curveSet { return &curveSet{snapmap.NewKeys()} }
+func newCurveSet() *curveSet { return &curveSet{} }
 
 func (s *curveSet) fork() structure { return &curveSet{s.curve.Fork()} }
+
+func (s *curveSet) place(f *paged.File) {
+	s.curve = paged.NewTree(f)
+}
+
+func (s *curveSet) unread() []*paged.Tree { return []*paged.Tree{&s.curve} }
+
+func (s *curveSet) encode(e *paged.Encoder) {
+	e.Tree(&s.curve)
+}
+
+func (s *curveSet) decode(d *paged.Decoder) {
+	s.curve = d.Tree()
+}
 
 func (s *curveSet) len() int { return s.curve.Len() }
 
@@ -31,7 +45,7 @@ func (s *curveSet) change(id uint64, before, after []graph.Value) {
 		s.curve.Delete(curveEntry(before[0].AsPoint(), id))
 	}
 	if s.holds(after) {
-		s.curve.Add(curveEntry(after[0].AsPoint(), id))
+		s.curve.Set(curveEntry(after[0].AsPoint(), id), "")
 	}
 }
 
@@ -122,13 +136,10 @@ func (s *curveSet) seek(q graph.RangeQuery) idCursor {
 		first := interleave(r.low)
 		last := first | (1<<(uint(len(low))*uint(cellBits-r.bits)) - 1)
 		end := string(curvePlace(q.Box.Low.SRID, last+1))
-		s.curve.Ascend(string(curvePlace(q.Box.Low.SRID, first)), func(entry string) bool {
-			if entry >= end {
-				return false
-			}
-			ids = append(ids, idOf(entry))
-			return true
-		})
+		c := s.curve.Seek(string(curvePlace(q.Box.Low.SRID, first)))
+		for c.Next() && c.Below(end) {
+			ids = append(ids, c.Uint64(0))
+		}
 	}
 	return &listCursor{ids: ids}
 }

@@ -13,7 +13,7 @@ import (
 // more gets no body at first: each copy fills it in the background from the
 // state in which it appeared, then catches up with the ids that changed
 // meanwhile, and publishes it under Store.applyMu. Nothing of this is in the
-// log or on disk, so each copy does it in its own time.
+// log or in the records, so each copy does it in its own time.
 const (
 	inlineMax  = 10_000 // entities that are indexed at once
 	costlyMax  = 500    // the same for full-text and vector indexes
@@ -23,6 +23,7 @@ const (
 // A population is the first filling of an index. It is shared by all states.
 type population struct {
 	total, done atomic.Int64
+	atOpen      bool          // the index may have been online before
 	ready       chan struct{} // closed when the index is online, dropped, or its store closed
 }
 
@@ -42,40 +43,67 @@ const (
 	atOpen // the cheap ones are filled before the first query
 )
 
+func costly(d graph.Index) bool { return d.Type == graph.IndexFulltext || d.Type == graph.IndexVector }
+
+// newIndex returns an index without a body.
+func (s *state) newIndex(d graph.Index) *index {
+	x, kind := &index{def: d}, labelToken
+	if d.Relationship {
+		kind = typeToken
+	}
+	for _, l := range d.Labels {
+		x.labels = append(x.labels, s.ensureToken(kind, l))
+	}
+	for _, p := range d.Properties {
+		x.keys = append(x.keys, graph.KeyID(s.ensureToken(keyToken, p)))
+	}
+	return x
+}
+
+// covered counts the entities under each label or type of an index.
+func (s *state) covered(x *index) (n int64) {
+	sets := s.labels
+	if x.def.Relationship {
+		sets = s.types
+	}
+	for _, token := range x.labels {
+		if int(token) < len(sets) && sets[token] != nil {
+			n += sets[token].n
+		}
+	}
+	return n
+}
+
+// IndexesLoaded reports whether the indexes that existed at Open or Restore answer. Large full-text and vector
+// indexes that the page files did not hold are built in the background.
+func (s *Store) IndexesLoaded() bool {
+	for _, x := range s.state.Load().indexes {
+		if x.filling != nil && x.filling.atOpen {
+			return false
+		}
+	}
+	return true
+}
+
 // openIndex gives the index of a definition its place in s. Its tokens are made if need be.
 func (s *state) openIndex(d graph.Index, at where) {
 	if d.Type == graph.IndexLookup {
 		return
 	}
-	x := &index{def: d}
-	kind, sets := labelToken, &s.labels
-	if d.Relationship {
-		kind, sets = typeToken, &s.types
-	}
-	covered := int64(0)
-	for _, l := range d.Labels {
-		token := s.ensureToken(kind, l)
-		x.labels = append(x.labels, token)
-		if int(token) < len(*sets) && (*sets)[token] != nil {
-			covered += (*sets)[token].n
-		}
-	}
-	for _, p := range d.Properties {
-		x.keys = append(x.keys, graph.KeyID(s.ensureToken(keyToken, p)))
-	}
-	costly := d.Type == graph.IndexFulltext || d.Type == graph.IndexVector
+	x := s.newIndex(d)
+	covered := s.covered(x)
 	now := covered <= inlineMax
 	switch {
-	case costly:
+	case costly(d):
 		now = covered <= costlyMax
 	case at == atOpen, at == inTransaction && d.Constraint != "":
 		now = true
 	}
 	if now {
-		x.body = newStructure(d)
+		x.body = newStructure(d, s.file)
 		_ = s.fillIndex(x, x.body, func(int64) error { return nil })
 	} else {
-		x.filling = &population{ready: make(chan struct{})}
+		x.filling = &population{ready: make(chan struct{}), atOpen: at == atOpen}
 		x.filling.total.Store(max(1, covered))
 		x.changed = &snapmap.Map[uint64, uint64]{}
 	}
@@ -89,14 +117,11 @@ func (s *state) openIndex(d graph.Index, at where) {
 // fillIndex puts all entities of s that x covers into body; tick may end it.
 func (s *state) fillIndex(x *index, body structure, tick func(done int64) error) error {
 	done := int64(0)
-	sorted, isRange := body.(*rangeSet)
-	var entries []string
+	for _, t := range body.unread() {
+		t.BeginLoad()
+	}
 	err := s.eachCovered(x, func(id uint64, values []graph.Value) error {
-		if isRange {
-			if e, ok := rangeEntry(values, id); ok {
-				entries = append(entries, e)
-			}
-		} else if body.holds(values) {
+		if body.holds(values) {
 			body.change(id, nil, values)
 		}
 		if done++; done%64 != 0 {
@@ -104,8 +129,10 @@ func (s *state) fillIndex(x *index, body structure, tick func(done int64) error)
 		}
 		return tick(done)
 	})
-	if err == nil && isRange {
-		sorted.load(entries)
+	for _, t := range body.unread() {
+		if err == nil {
+			err = t.EndLoad(func() error { return tick(done) })
+		}
 	}
 	return err
 }
@@ -147,9 +174,12 @@ func (s *Store) fill(ctx context.Context, id graph.IndexID, p *population) {
 	if x == nil || x.filling != p {
 		return
 	}
-	body := newStructure(x.def)
+	body := newStructure(x.def, base.file)
 	err := base.fillIndex(x, body, func(done int64) error {
 		p.done.Store(done)
+		if s.cfg.Room != nil && base.file.Err() != nil { // its pages would pile up in memory
+			_ = s.cfg.Room.Await(ctx) // fails only with ctx
+		}
 		return ctx.Err()
 	})
 	if v, ok := body.(*vectorSet); ok && err == nil {
@@ -208,6 +238,7 @@ func (s *Store) publishBody(st *state, id graph.IndexID, body structure) {
 	x := next.indexes[id]
 	x.body, x.filling, x.changed = body, nil, nil
 	s.state.Store(&next)
+	s.addBacklog(manifestBacklog)
 }
 
 // awaitIndex waits until an index of the newest state is online. It tells

@@ -3,21 +3,34 @@ package graphstore
 import (
 	"encoding/binary"
 	"slices"
-	"strings"
 
 	"graticule/graph"
-	"graticule/internal/snapmap"
+	"graticule/graphstore/internal/paged"
 )
 
 // A rangeSet maps the order keys of an entity's properties, followed by its id
 // in eight bytes, to nothing: a sorted set.
 type rangeSet struct {
-	tree *snapmap.Keys
+	tree paged.Tree
 }
 
-func newRangeSet() *rangeSet { return &rangeSet{snapmap.NewKeys()} }
+func newRangeSet() *rangeSet { return &rangeSet{} }
 
 func (r *rangeSet) fork() structure { return &rangeSet{r.tree.Fork()} }
+
+func (r *rangeSet) place(f *paged.File) {
+	r.tree = paged.NewTree(f)
+}
+
+func (r *rangeSet) unread() []*paged.Tree { return []*paged.Tree{&r.tree} }
+
+func (r *rangeSet) encode(e *paged.Encoder) {
+	e.Tree(&r.tree)
+}
+
+func (r *rangeSet) decode(d *paged.Decoder) {
+	r.tree = d.Tree()
+}
 
 func (r *rangeSet) len() int { return r.tree.Len() }
 
@@ -33,15 +46,7 @@ func (r *rangeSet) change(id uint64, before, after []graph.Value) {
 		r.tree.Delete(old)
 	}
 	if has {
-		r.tree.Add(entry)
-	}
-}
-
-// load fills an empty set.
-func (r *rangeSet) load(entries []string) {
-	slices.Sort(entries)
-	for _, e := range entries {
-		r.tree.Append(e)
+		r.tree.Set(entry, "")
 	}
 }
 
@@ -121,7 +126,7 @@ func successor(s string) string {
 
 // seek collects the ids in range, in value order, into a cursor's buffer.
 func (r *rangeSet) seek(q graph.RangeQuery) idCursor {
-	c := &indexCursor{tree: r.tree, descending: q.Descending}
+	c := &indexCursor{tree: &r.tree, descending: q.Descending}
 	var ok bool
 	if c.bounds, ok = boundsOf(q); !ok {
 		c.done = true
@@ -129,65 +134,48 @@ func (r *rangeSet) seek(q graph.RangeQuery) idCursor {
 	return c
 }
 
-// An indexCursor walks a range; it re-enters the tree at the last key for each batch.
+// An indexCursor walks a range; each batch narrows the bounds and enters the tree anew.
 type indexCursor struct {
-	tree       *snapmap.Keys
+	tree       *paged.Tree
 	bounds     rangeBounds
-	last       string
-	started    bool
 	done       bool
 	descending bool
 }
 
 func (c *indexCursor) next(buf []uint64) int {
-	n := 0
-	if c.done {
+	if c.done || len(buf) == 0 {
 		return 0
 	}
-	step := func(key string) bool {
-		if c.started && key == c.last {
-			return true
-		}
-		if c.descending {
-			if c.bounds.high != "" && key >= c.bounds.high {
-				return true
-			}
-			if key < c.bounds.low {
-				c.done = true
-				return false
-			}
-		} else if !c.bounds.match(key) {
+	if c.descending {
+		return c.previous(buf)
+	}
+	at := c.tree.Seek(c.bounds.low)
+	for n := range buf {
+		if !at.Next() || c.bounds.high != "" && !at.Below(c.bounds.high) {
 			c.done = true
-			return false
+			return n
 		}
-		if n == len(buf) {
-			return false
-		}
-		buf[n] = idOf(key)
-		n++
-		c.last, c.started = key, true
-		return true
+		buf[n] = at.Uint64(0)
 	}
-	from := c.last
-	switch {
-	case c.descending:
-		if !c.started {
-			from = c.bounds.high
-		}
-		if from == "" {
-			c.tree.Reverse(step)
-		} else {
-			c.tree.Descend(from, step)
-		}
-	default:
-		if !c.started {
-			from = c.bounds.low
-		}
-		c.tree.Ascend(from, step)
+	c.bounds.low = at.Key() + "\x00"
+	return len(buf)
+}
+
+// previous reads the last entries of the range forwards, and fills buf backwards.
+func (c *indexCursor) previous(buf []uint64) int {
+	end := c.tree.Len()
+	if c.bounds.high != "" {
+		end = c.tree.Rank(c.bounds.high)
 	}
-	if n < len(buf) {
-		c.done = true
+	n := max(0, min(len(buf), end-c.tree.Rank(c.bounds.low)))
+	at := c.tree.SeekRank(end - n)
+	for i := range n {
+		if at.Next(); i == 0 {
+			c.bounds.high = at.Key()
+		}
+		buf[n-1-i] = at.Uint64(0)
 	}
+	c.done = n < len(buf)
 	return n
 }
 
@@ -210,7 +198,10 @@ func (r *rangeSet) exactly(values []graph.Value, limit int) []uint64 {
 
 // each calls f for the entities whose order keys together are key, until it gives false.
 func (r *rangeSet) each(key string, f func(id uint64) bool) {
-	r.tree.Ascend(key, func(entry string) bool {
-		return len(entry) == len(key)+8 && strings.HasPrefix(entry, key) && f(idOf(entry))
-	})
+	c := r.tree.Seek(key)
+	for c.Next() && c.KeyLen() == len(key)+8 && c.HasPrefix(key) {
+		if !f(c.Uint64(0)) {
+			return
+		}
+	}
 }

@@ -3,185 +3,13 @@ package graphstore
 import (
 	"encoding/binary"
 	"fmt"
-	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
 
 	"graticule/graph"
+	"graticule/graphstore/internal/paged"
 	"graticule/replication"
 )
-
-// A nodeRecord is one node with its relationships. Records are immutable once
-// their state is published; mutators copy what they change.
-type nodeRecord struct {
-	gen    *generation
-	labels []graph.LabelID // ascending
-	props  []graph.Property
-	ends   [2][]typeEdges // by direction: outgoing, incoming; by type, in order of first use
-	own    [2]*generation // that may change the list ends[dir] in place
-
-	ownProps *generation // that has made props
-}
-
-type relRecord struct {
-	gen   *generation
-	typ   graph.TypeID
-	start graph.NodeID
-	end   graph.NodeID
-	props []graph.Property
-
-	ownProps *generation // that has made props
-}
-
-// typeEdges are a node's relationships of one type and direction, in chunks so
-// that a transaction's change to a hub copies a chunk and not the whole list.
-type typeEdges struct {
-	typ  graph.TypeID
-	n    int32
-	full [][]edge // the chunks before the last one
-	tail []edge
-	own  *generation // that may append to full and to tail in place
-}
-
-type edge struct {
-	rel   graph.RelID
-	other graph.NodeID
-}
-
-// chunks tells how many chunks there are, for chunk.
-func (te *typeEdges) chunks() int { return len(te.full) + 1 }
-
-// chunk gives the i-th chunk, which may be empty.
-func (te *typeEdges) chunk(i int) []edge {
-	if i < len(te.full) {
-		return te.full[i]
-	}
-	return te.tail
-}
-
-func (te *typeEdges) add(e edge) {
-	if te.n++; len(te.tail) >= edgeChunk {
-		te.full, te.tail = append(te.full, te.tail), nil
-	}
-	te.tail = append(te.tail, e)
-}
-
-const edgeChunk = 256
-
-func findProp(props []graph.Property, key graph.KeyID) (int, bool) {
-	return slices.BinarySearchFunc(props, key, func(p graph.Property, k graph.KeyID) int { return int(p.Key) - int(k) })
-}
-
-func propOf(props []graph.Property, key graph.KeyID) graph.Value {
-	if len(props) < 8 {
-		for i := range props {
-			if props[i].Key == key {
-				return props[i].Value
-			}
-		}
-		return graph.Null
-	}
-	if i, ok := findProp(props, key); ok {
-		return props[i].Value
-	}
-	return graph.Null
-}
-
-// withProp gives props with key set to v (null removes), as a new slice.
-func withProp(props []graph.Property, key graph.KeyID, v graph.Value) []graph.Property {
-	i, found := findProp(props, key)
-	switch {
-	case v.IsNull() && !found:
-		return props
-	case v.IsNull():
-		return slices.Concat(props[:i], props[i+1:])
-	case found:
-		out := slices.Clone(props)
-		out[i].Value = v
-		return out
-	}
-	out := make([]graph.Property, 0, len(props)+1)
-	out = append(out, props[:i]...)
-	out = append(out, graph.Property{Key: key, Value: v})
-	return append(out, props[i:]...)
-}
-
-func (n *nodeRecord) hasLabel(l graph.LabelID) bool {
-	_, ok := slices.BinarySearch(n.labels, l)
-	return ok
-}
-
-func (n *nodeRecord) edges(dir int, t graph.TypeID) *typeEdges {
-	for i := range n.ends[dir] {
-		if n.ends[dir][i].typ == t {
-			return &n.ends[dir][i]
-		}
-	}
-	return nil
-}
-
-// degree counts relationships of a type (graph.AnyType: all) in one direction.
-func (n *nodeRecord) degree(dir int, t graph.TypeID) int {
-	total := 0
-	for i := range n.ends[dir] {
-		if e := &n.ends[dir][i]; t == graph.AnyType || e.typ == t {
-			total += int(e.n)
-		}
-	}
-	return total
-}
-
-// addEdge adds one relationship; n must belong to the fork that changes it. What
-// the fork has copied once it changes in place from then on: a batch that gives
-// a node a thousand relationships copies its lists once. Where each state follows the
-// one before, nothing is copied: readers of earlier states do not see what is appended.
-func (n *nodeRecord) addEdge(dir int, t graph.TypeID, e edge) {
-	if n.own[dir] != n.gen {
-		n.ends[dir], n.own[dir] = slices.Clone(n.ends[dir]), n.gen
-	}
-	i := slices.IndexFunc(n.ends[dir], func(x typeEdges) bool { return x.typ == t })
-	if i < 0 {
-		n.ends[dir] = append(n.ends[dir], typeEdges{typ: t, own: n.gen})
-		i = len(n.ends[dir]) - 1
-	}
-	te := &n.ends[dir][i]
-	if te.own != n.gen {
-		if te.own = n.gen; !n.gen.applied {
-			te.full, te.tail = slices.Clip(te.full), slices.Clip(te.tail)
-		}
-	}
-	te.add(e)
-}
-
-func (n *nodeRecord) removeEdge(dir int, t graph.TypeID, rel graph.RelID) {
-	ends := slices.Clone(n.ends[dir])
-	for i := range ends {
-		te := &ends[i]
-		if te.own = nil; te.typ != t {
-			continue
-		}
-		for c := range te.chunks() {
-			chunk := te.chunk(c)
-			at := slices.IndexFunc(chunk, func(e edge) bool { return e.rel == rel })
-			if at < 0 {
-				continue
-			}
-			te.n--
-			switch rest := slices.Concat(chunk[:at], chunk[at+1:]); {
-			case c == len(te.full):
-				te.tail = rest
-			case len(rest) == 0:
-				te.full = slices.Concat(te.full[:c], te.full[c+1:])
-			default:
-				te.full = slices.Clone(te.full)
-				te.full[c] = rest
-			}
-			if te.n == 0 {
-				ends = slices.Delete(ends, i, i+1)
-			}
-			n.ends[dir] = ends
-			return
-		}
-	}
-}
 
 // --- records on disk (docs/format/store.md) ---
 
@@ -207,55 +35,101 @@ func appendProps(dst []byte, props []graph.Property) []byte {
 	return dst
 }
 
-func (r *reader) props() []graph.Property {
-	n := r.count()
-	if n == 0 {
-		return nil
-	}
-	out := make([]graph.Property, 0, n)
-	for range n {
-		key := graph.KeyID(r.uvarint())
-		out = append(out, graph.Property{Key: key, Value: r.value(0)})
-	}
-	return out
-}
-
-func (n *nodeRecord) append(dst []byte) []byte {
-	dst = append(dst, recordVersion)
-	dst = binary.AppendUvarint(dst, uint64(len(n.labels)))
-	for _, l := range n.labels {
+func appendNodeHead(dst []byte, labels []graph.LabelID) []byte {
+	dst = binary.AppendUvarint(dst, uint64(len(labels)))
+	for _, l := range labels {
 		dst = binary.AppendUvarint(dst, uint64(l))
 	}
-	return appendProps(dst, n.props)
+	return dst
 }
 
-func decodeNode(b []byte) (*nodeRecord, error) {
-	r := reader{b: b}
+func appendRelHead(dst []byte, t graph.TypeID, start, end graph.NodeID) []byte {
+	return binary.AppendUvarint(binary.AppendUvarint(binary.AppendUvarint(dst, uint64(t)), uint64(start)), uint64(end))
+}
+
+// appendRecord encodes a row for Pebble.
+func (r row) appendRecord(dst []byte) []byte {
+	size, at := paged.Uvarint(string(r), 0)
+	dst = append(append(dst, recordVersion), r[at:at+int(size)]...)
+	dst = binary.AppendUvarint(dst, uint64(r.propCount()))
+	for key, value := range r.properties {
+		dst = append(binary.AppendUvarint(dst, uint64(key)), value...)
+	}
+	return dst
+}
+
+// A recordReader validates records and turns them into rows.
+type recordReader struct {
+	buf        []byte
+	duplicates int // values left out because their record had the key already
+}
+
+func (rr *recordReader) read(it *pebble.Iterator) (r row, err error) {
+	record, err := it.ValueAndErr()
+	if err == nil && len(it.Key()) != 9 {
+		err = ErrDamaged
+	}
+	if err == nil {
+		r, err = rr.decode(it.Key()[0], record)
+	}
+	if err != nil {
+		return "", fmt.Errorf("key %x: %w", it.Key(), err)
+	}
+	return r, nil
+}
+
+func (rr *recordReader) decode(prefix byte, record []byte) (row, error) {
+	r := reader{b: record}
 	if err := r.version(recordVersion); err != nil {
-		return nil, err
+		return "", err
 	}
-	n := &nodeRecord{}
-	for range r.count() {
-		n.labels = append(n.labels, graph.LabelID(r.uvarint()))
+	head := r.b
+	if prefix == prefixNode {
+		r.skipUvarints(r.count())
+	} else {
+		r.skipUvarints(3)
 	}
-	n.props = r.props()
-	return n, r.err
+	rr.buf = appendBytes(rr.buf[:0], head[:len(head)-len(r.b)])
+	var last uint64
+	for i := range r.count() {
+		key, value := r.uvarint(), r.encodedValue()
+		switch {
+		case r.err != nil:
+			return "", r.err
+		case key < last || key >= uint64(anyKey):
+			return "", ErrDamaged
+		case key == last && i > 0: // from an import of a file with a repeated column
+			rr.duplicates++
+		default:
+			rr.buf = appendBytes(binary.AppendUvarint(rr.buf, key), value)
+		}
+		last = key
+	}
+	return row(rr.buf), r.err
 }
 
-func (r *relRecord) append(dst []byte) []byte {
-	dst = append(dst, recordVersion)
-	for _, u := range []uint64{uint64(r.typ), uint64(r.start), uint64(r.end)} {
-		dst = binary.AppendUvarint(dst, u)
-	}
-	return appendProps(dst, r.props)
+// encodedValue validates a value and returns its bytes.
+func (r *reader) encodedValue() []byte {
+	all := r.b
+	r.skipValue(0)
+	return all[:len(all)-len(r.b)]
 }
 
-func decodeRel(b []byte) (*relRecord, error) {
-	r := reader{b: b}
-	if err := r.version(recordVersion); err != nil {
-		return nil, err
+func (r *reader) skipValue(depth int) {
+	all := r.b
+	switch kind := graph.Kind(r.byte()); {
+	case depth > valueDepthMax:
+		r.fail()
+	case kind == graph.KindString || kind == graph.KindBytes:
+		r.bytes()
+	case kind == graph.KindFloat:
+		r.take(8)
+	case kind == graph.KindList:
+		for range r.count() {
+			r.skipValue(depth + 1)
+		}
+	default:
+		r.b = all
+		r.value(depth)
 	}
-	out := &relRecord{typ: graph.TypeID(r.uvarint()), start: graph.NodeID(r.uvarint()), end: graph.NodeID(r.uvarint())}
-	out.props = r.props()
-	return out, r.err
 }

@@ -1,13 +1,9 @@
 package graphstore
 
 import (
-	"encoding/binary"
-	"errors"
 	"fmt"
 	"sync"
 	"time"
-
-	"github.com/cockroachdb/pebble/v2"
 
 	"graticule/replication"
 )
@@ -53,9 +49,9 @@ func (s *Store) keepUp() error {
 // The caller holds applyMu.
 func (s *Store) publish(st *state, seen []pair) {
 	t := st.touched
-	st.touched, st.ownSet, st.ownIndex = nil, nil, false
-	for k := range st.tokens {
-		st.tokens[k].owned = false
+	st.settle()
+	if s.addBacklog(1 + len(t.nodes) + len(t.rels)); t.schema {
+		st.declareCollections()
 	}
 	u := &s.unsaved
 	u.mu.Lock()
@@ -84,74 +80,33 @@ func (s *Store) publish(st *state, seen []pair) {
 // save writes what is not saved yet, with the position, in one batch. After an
 // error it all stays to be written with what comes next.
 func (s *Store) save() error {
+	s.unsaved.saving.Lock()
+	defer s.unsaved.saving.Unlock()
+	_, err := s.saveLocked()
+	return err
+}
+
+// saveLocked returns the state that Pebble holds afterwards. The caller holds unsaved.saving.
+func (s *Store) saveLocked() (*state, error) {
 	u := &s.unsaved
-	u.saving.Lock()
-	defer u.saving.Unlock()
 	u.mu.Lock()
 	st, t, seen := s.state.Load(), u.touched, u.seen
 	u.touched, u.seen, u.due, u.behind = touched{}, nil, false, false
 	u.mu.Unlock()
 	if st.position == u.saved {
-		return nil
+		return st, nil
+	}
+	journal, meta := &s.pages.Load().journal, string(st.appendMeta(nil))
+	if err := journal.append(meta, &t); err != nil {
+		s.cfg.Logger.Warn("the page journal was not written; a start after a crash takes longer", "error", err)
 	}
 	if err := s.write(st, &t, seen); err != nil {
 		u.mu.Lock()
 		t.join(&u.touched)
 		u.touched, u.seen, u.behind = t, append(seen, u.seen...), true
 		u.mu.Unlock()
-		return fmt.Errorf("write applied entries: %w", err)
+		return nil, fmt.Errorf("write applied entries: %w", err)
 	}
-	u.saved = st.position
-	return nil
-}
-
-// write puts the records in t as they are in st into one batch with the position.
-func (s *Store) write(st *state, t *touched, seen []pair) error {
-	b := s.db.NewBatch()
-	var scratch []byte
-	var errs []error
-	put := func(key, value []byte) {
-		if err := b.Set(key, value, nil); err != nil {
-			errs = append(errs, err)
-		}
-	}
-	key := make([]byte, 0, 9)
-	for _, t := range t.tokens {
-		key = binary.BigEndian.AppendUint32(append(key[:0], prefixToken, byte(t.kind)), t.id)
-		put(key, []byte(st.tokens[t.kind].names[t.id]))
-	}
-	for _, id := range t.nodes.sorted() {
-		key = binary.BigEndian.AppendUint64(append(key[:0], prefixNode), uint64(id))
-		if n := st.nodes.get(uint64(id)); n != nil {
-			scratch = n.append(scratch[:0])
-			put(key, scratch)
-		} else {
-			errs = append(errs, b.Delete(key, nil))
-		}
-	}
-	for _, id := range t.rels.sorted() {
-		key = binary.BigEndian.AppendUint64(append(key[:0], prefixRel), uint64(id))
-		if r := st.rels.get(uint64(id)); r != nil {
-			scratch = r.append(scratch[:0])
-			put(key, scratch)
-		} else {
-			errs = append(errs, b.Delete(key, nil))
-		}
-	}
-	if t.schema && st.schema.typed() {
-		put([]byte{prefixFormat}, []byte{2})
-	}
-	if t.schema {
-		put([]byte{prefixSchema}, st.schema.append(nil))
-	}
-	for _, p := range seen {
-		if p.value == nil {
-			errs = append(errs, b.Delete(p.key, nil))
-		} else {
-			put(p.key, p.value)
-		}
-	}
-	put([]byte{prefixMeta}, st.appendMeta(nil))
-	errs = append(errs, b.Commit(pebble.NoSync))
-	return errors.Join(errs...)
+	u.saved, journal.last = st.position, meta
+	return st, nil
 }

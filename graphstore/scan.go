@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"graticule/graph"
+	"graticule/graphstore/internal/paged"
 )
 
 // --- scans ---
@@ -28,16 +29,7 @@ type allNodes struct {
 }
 
 func (c *allNodes) Next(buf []graph.NodeID) (int, error) {
-	n := 0
-	for n < len(buf) {
-		i, _, ok := c.state.nodes.next(c.at)
-		if !ok {
-			break
-		}
-		buf[n], c.at = graph.NodeID(i), i+1
-		n++
-	}
-	return n, nil
+	return paged.IDs(&c.state.nodes.Table, &c.at, buf), nil
 }
 
 func (c *allNodes) Close() error { return nil }
@@ -82,16 +74,7 @@ func (tx *Tx) ScanRels(t graph.TypeID) graph.RelCursor {
 	if t == graph.AnyType {
 		var at uint64
 		return &relCursor{state: st, ids: func(buf []graph.RelID) int {
-			n := 0
-			for n < len(buf) {
-				i, _, ok := st.rels.next(at)
-				if !ok {
-					break
-				}
-				buf[n], at = graph.RelID(i), i+1
-				n++
-			}
-			return n
+			return paged.IDs(&st.rels.Table, &at, buf)
 		}}
 	}
 	set := st.typeSet(t)

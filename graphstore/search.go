@@ -7,6 +7,7 @@ import (
 
 	"graticule/graph"
 	"graticule/graphstore/fulltext"
+	"graticule/graphstore/internal/paged"
 )
 
 // onlineWait is how long a search waits for its index to come online.
@@ -41,6 +42,14 @@ func config(d graph.Index, key string) graph.Value {
 }
 
 func (t *textSet) fork() structure { return &textSet{t.x.Fork()} }
+
+func (t *textSet) place(f *paged.File) { t.x.Place(f) }
+
+func (t *textSet) unread() []*paged.Tree { return []*paged.Tree{t.x.Postings()} }
+
+func (t *textSet) encode(e *paged.Encoder) { t.x.Encode(e) }
+
+func (t *textSet) decode(d *paged.Decoder) { t.x.Decode(d) }
 
 func (t *textSet) len() int { return t.x.Len() }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"graticule/graph"
+	"graticule/graphstore/internal/paged"
 	"graticule/replication"
 )
 
@@ -11,13 +12,15 @@ import (
 // changes; a fork of it is changed by exactly one goroutine until it is
 // published or dropped.
 type state struct {
-	gen      *generation
+	file     *paged.File // holds the pages; nil keeps them in memory
 	position replication.Position
 	time     int64  // leader time of the last entry, Unix nanoseconds
 	changed  uint64 // index of the last changeset; after a start or a restore, of whatever was last
 
-	nodes  radix[nodeRecord]
-	rels   radix[relRecord]
+	nodes  rowTable
+	rels   rowTable
+	edges  adjacency
+	writer rowWriter
 	tokens [tokenKinds]tokens
 	labels []*bitset // nodes by label
 	types  []*bitset // relationships by type
@@ -81,17 +84,25 @@ type touchedToken struct {
 }
 
 func newState() *state {
-	gen := &generation{}
-	s := &state{gen: gen, schema: &schema{nextID: 1}, indexes: map[graph.IndexID]*index{}}
-	s.nodes.gen, s.rels.gen = gen, gen
-	return s
+	return &state{schema: &schema{nextID: 1}, indexes: map[graph.IndexID]*index{}}
+}
+
+// place puts a state without entities into a file.
+func (s *state) place(f *paged.File) {
+	s.file, s.edges, s.indexes = f, newAdjacency(f), map[graph.IndexID]*index{}
+	s.nodes.Table, s.rels.Table = paged.NewTable(f), paged.NewTable(f)
+	s.declareCollections()
+}
+
+// declareCollections claims a share of the cache's allowance for deltas.
+func (s *state) declareCollections() {
+	s.file.SetCollections(len(s.tables()) + 1 + len(s.schema.indexes))
 }
 
 func (s *state) fork() *state {
-	gen := &generation{}
 	c := *s
-	c.gen, c.ownIndex, c.touched, c.linksLate, c.unlinked, c.pairs = gen, false, nil, false, nil, latePairs{}
-	c.nodes, c.rels = s.nodes.fork(gen), s.rels.fork(gen)
+	c.ownIndex, c.touched, c.linksLate, c.unlinked, c.pairs, c.writer = false, nil, false, nil, latePairs{}, rowWriter{}
+	c.nodes.Table, c.rels.Table, c.edges = s.nodes.Fork(), s.rels.Fork(), s.edges.fork()
 	for k := range c.tokens {
 		c.tokens[k] = s.tokens[k].fork()
 	}
@@ -100,39 +111,18 @@ func (s *state) fork() *state {
 	return &c
 }
 
-// node gives the record for changing it.
-func (s *state) ownNode(id graph.NodeID) *nodeRecord {
-	n := s.nodes.get(uint64(id))
-	if n == nil {
-		return nil
+// settle prepares a fork for being published.
+func (s *state) settle() {
+	for _, t := range s.tables() {
+		t.Settle()
 	}
-	if n.gen != s.gen {
-		c := *n
-		c.gen = s.gen
-		n = &c
-		s.nodes.set(uint64(id), n)
+	for b := range s.ownSet {
+		b.rows.Settle()
 	}
-	if s.touched != nil {
-		s.touched.nodes.add(id)
+	s.touched, s.ownSet, s.ownIndex, s.writer = nil, nil, false, rowWriter{}
+	for k := range s.tokens {
+		s.tokens[k].owned = false
 	}
-	return n
-}
-
-func (s *state) ownRel(id graph.RelID) *relRecord {
-	r := s.rels.get(uint64(id))
-	if r == nil {
-		return nil
-	}
-	if r.gen != s.gen {
-		c := *r
-		c.gen = s.gen
-		r = &c
-		s.rels.set(uint64(id), r)
-	}
-	if s.touched != nil {
-		s.touched.rels.add(id)
-	}
-	return r
 }
 
 // set gives the i-th bitset of *sets for changing it.
@@ -145,10 +135,9 @@ func (s *state) set(sets *[]*bitset, i uint32) *bitset {
 		return b
 	}
 	if b == nil {
-		b = &bitset{}
-		b.pages.gen = s.gen
+		b = &bitset{rows: paged.NewTable(s.file)}
 	} else {
-		b = b.fork(s.gen)
+		b = b.fork()
 	}
 	grown := make([]*bitset, max(len(*sets), int(i)+1))
 	copy(grown, *sets)
@@ -185,30 +174,73 @@ func (s *state) ensureToken(kind tokenKind, name string) uint32 {
 
 // --- mutators: the only ways a graph changes, in a transaction and in Apply ---
 
-func (s *state) createNode(id graph.NodeID, labels []graph.LabelID) {
-	labels = slices.Clone(labels)
-	slices.Sort(labels)
-	labels = slices.Compact(labels)
-	s.nodes.set(uint64(id), &nodeRecord{gen: s.gen, labels: labels})
+// putNode replaces a node, and all that is derived from it; "" deletes it.
+func (s *state) putNode(id graph.NodeID, after row) {
+	before := s.nodes.get(uint64(id))
+	if before == "" && after == "" {
+		return
+	}
+	had, has := before.labels(new(labelRoom)[:0]), after.labels(new(labelRoom)[:0])
+	for _, l := range had {
+		if !slices.Contains(has, l) {
+			s.set(&s.labels, uint32(l)).put(uint64(id), false)
+		}
+	}
+	for _, l := range has {
+		if !slices.Contains(had, l) {
+			s.set(&s.labels, uint32(l)).put(uint64(id), true)
+		}
+	}
+	s.storeNode(id, before, after, anyKey)
+}
+
+func (s *state) storeNode(id graph.NodeID, before, after row, changed graph.KeyID) {
+	s.nodes.Set(uint64(id), string(after))
 	if s.touched != nil {
 		s.touched.nodes.add(id)
 	}
-	for _, l := range labels {
-		s.set(&s.labels, uint32(l)).put(uint64(id), true)
-	}
+	s.reindex(false, uint64(id), before, after, changed)
 }
 
-func (s *state) createRel(id graph.RelID, t graph.TypeID, start, end graph.NodeID) {
-	s.rels.set(uint64(id), &relRecord{gen: s.gen, typ: t, start: start, end: end})
+// putRel is putNode for a relationship.
+func (s *state) putRel(id graph.RelID, after row) {
+	before := s.rels.get(uint64(id))
+	if before == "" && after == "" {
+		return
+	}
+	was, is := before.ends(), after.ends()
+	if was.Exists && was != is {
+		s.linked()
+		s.set(&s.types, uint32(was.Type)).put(uint64(id), false)
+		s.edges.unlink(id, was)
+	}
+	if is.Exists && was != is {
+		s.set(&s.types, uint32(is.Type)).put(uint64(id), true)
+		if s.linksLate {
+			s.unlinked = append(s.unlinked, id)
+		} else {
+			s.edges.link(id, is)
+		}
+	}
+	s.storeRel(id, before, after, anyKey)
+}
+
+func (s *state) storeRel(id graph.RelID, before, after row, changed graph.KeyID) {
+	s.rels.Set(uint64(id), string(after))
 	if s.touched != nil {
 		s.touched.rels.add(id)
 	}
-	s.set(&s.types, uint32(t)).put(uint64(id), true)
-	if s.linksLate {
-		s.unlinked = append(s.unlinked, id)
-		return
-	}
-	s.link(id, t, start, end)
+	s.reindex(true, uint64(id), before, after, changed)
+}
+
+func (s *state) createNode(id graph.NodeID, labels []graph.LabelID) {
+	labels = append(new(labelRoom)[:0], labels...)
+	slices.Sort(labels)
+	s.putNode(id, nodeRow(slices.Compact(labels), ""))
+}
+
+func (s *state) createRel(id graph.RelID, t graph.TypeID, start, end graph.NodeID) {
+	s.putRel(id, relRow(t, start, end))
 }
 
 // linked brings the adjacency up to date.
@@ -217,148 +249,55 @@ func (s *state) linked() {
 		return
 	}
 	for _, id := range s.unlinked {
-		if r := s.rels.get(uint64(id)); r != nil {
-			s.link(id, r.typ, r.start, r.end)
-		}
+		s.edges.link(id, s.relEnds(id))
 	}
 	s.unlinked, s.pairs = s.unlinked[:0], latePairs{}
 }
 
 // lateBetween calls f for the unlinked relationships from start to end, the last one first.
-func (s *state) lateBetween(start, end graph.NodeID, f func(id graph.RelID, r *relRecord)) {
+func (s *state) lateBetween(start, end graph.NodeID, f func(id graph.RelID, t graph.TypeID)) {
 	p := &s.pairs
 	if p.last == nil && len(s.unlinked) > 0 {
 		p.last = map[[2]graph.NodeID]int32{}
 	}
 	for i := len(p.earlier); i < len(s.unlinked); i++ {
-		r := s.rels.get(uint64(s.unlinked[i]))
-		ends := [2]graph.NodeID{r.start, r.end}
+		r := s.relEnds(s.unlinked[i])
+		ends := [2]graph.NodeID{r.Start, r.End}
 		p.earlier = append(p.earlier, p.last[ends])
 		p.last[ends] = int32(i + 1)
 	}
 	for i := p.last[[2]graph.NodeID{start, end}]; i > 0; i = p.earlier[i-1] {
 		id := s.unlinked[i-1]
-		f(id, s.rels.get(uint64(id)))
+		f(id, s.relEnds(id).Type)
 	}
-}
-
-// link puts a relationship into the adjacency of its ends. The nodes count as
-// touched only when their records change, so this does not use ownNode.
-func (s *state) link(id graph.RelID, t graph.TypeID, start, end graph.NodeID) {
-	keep := s.touched
-	s.touched = nil
-	if n := s.ownNode(start); n != nil {
-		n.addEdge(0, t, edge{id, end})
-	}
-	if n := s.ownNode(end); n != nil {
-		n.addEdge(1, t, edge{id, start})
-	}
-	s.touched = keep
 }
 
 func (s *state) setNodeProp(id graph.NodeID, key graph.KeyID, v graph.Value) {
-	n := s.ownNode(id)
-	if n == nil {
-		return
+	if n := s.nodes.get(uint64(id)); n != "" {
+		s.storeNode(id, n, s.writer.with(n, key, v), key)
 	}
-	if !s.indexesKey(key) {
-		n.props, n.ownProps = s.setProp(n.props, n.ownProps, key, v)
-		return
-	}
-	before := n.props
-	n.props, n.ownProps = s.newProps(n.props, key, v)
-	s.reindexNode(id, n.labels, before, n.labels, n.props, key)
 }
 
 func (s *state) setRelProp(id graph.RelID, key graph.KeyID, v graph.Value) {
-	r := s.ownRel(id)
-	if r == nil {
-		return
+	if r := s.rels.get(uint64(id)); r != "" {
+		s.storeRel(id, r, s.writer.with(r, key, v), key)
 	}
-	if !s.indexesKey(key) {
-		r.props, r.ownProps = s.setProp(r.props, r.ownProps, key, v)
-		return
-	}
-	before := r.props
-	r.props, r.ownProps = s.newProps(r.props, key, v)
-	s.reindexRel(id, r.typ, before, r.props, key)
-}
-
-// setProp gives props with key set to v, and who may change them in place. That is
-// the log only, and what it has made itself: a transaction's properties may have been
-// handed out.
-func (s *state) setProp(props []graph.Property, own *generation, key graph.KeyID, v graph.Value) ([]graph.Property, *generation) {
-	if own != s.gen || !s.gen.applied || v.IsNull() {
-		return s.newProps(props, key, v)
-	}
-	i, found := findProp(props, key)
-	if found {
-		props[i].Value = v
-		return props, own
-	}
-	return slices.Insert(props, i, graph.Property{Key: key, Value: v}), own
-}
-
-// newProps is withProp, and tells who has made the outcome.
-func (s *state) newProps(props []graph.Property, key graph.KeyID, v graph.Value) ([]graph.Property, *generation) {
-	if v.IsNull() { // they may be the same
-		return withProp(props, key, v), nil
-	}
-	return withProp(props, key, v), s.gen
 }
 
 func (s *state) setLabel(id graph.NodeID, l graph.LabelID, on bool) {
-	n := s.ownNode(id)
-	if n == nil {
-		return
-	}
-	i, has := slices.BinarySearch(n.labels, l)
-	if has == on {
-		return
-	}
-	before := n.labels
-	if on {
-		n.labels = slices.Insert(slices.Clone(n.labels), i, l)
-	} else {
-		n.labels = slices.Concat(n.labels[:i], n.labels[i+1:])
-	}
-	s.set(&s.labels, uint32(l)).put(uint64(id), on)
-	s.reindexNode(id, before, n.props, n.labels, n.props, anyKey)
-}
-
-func (s *state) deleteNode(id graph.NodeID) {
 	n := s.nodes.get(uint64(id))
-	if n == nil {
+	if n == "" {
 		return
 	}
-	s.reindexNode(id, n.labels, n.props, nil, nil, anyKey)
-	for _, l := range n.labels {
-		s.set(&s.labels, uint32(l)).put(uint64(id), false)
-	}
-	s.nodes.set(uint64(id), nil)
-	if s.touched != nil {
-		s.touched.nodes.add(id)
+	labels := n.labels(new(labelRoom)[:0])
+	switch i, has := slices.BinarySearch(labels, l); {
+	case on && !has:
+		s.putNode(id, nodeRow(slices.Insert(labels, i, l), n.props()))
+	case has && !on:
+		s.putNode(id, nodeRow(slices.Delete(labels, i, i+1), n.props()))
 	}
 }
 
-func (s *state) deleteRel(id graph.RelID) {
-	s.linked()
-	r := s.rels.get(uint64(id))
-	if r == nil {
-		return
-	}
-	s.reindexRel(id, r.typ, r.props, nil, anyKey)
-	s.set(&s.types, uint32(r.typ)).put(uint64(id), false)
-	s.rels.set(uint64(id), nil)
-	keep := s.touched
-	s.touched = nil
-	if n := s.ownNode(r.start); n != nil {
-		n.removeEdge(0, r.typ, id)
-	}
-	if n := s.ownNode(r.end); n != nil {
-		n.removeEdge(1, r.typ, id)
-	}
-	if s.touched = keep; s.touched != nil {
-		s.touched.rels.add(id)
-	}
-}
+func (s *state) deleteNode(id graph.NodeID) { s.putNode(id, "") }
+
+func (s *state) deleteRel(id graph.RelID) { s.putRel(id, "") }

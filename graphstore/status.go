@@ -43,6 +43,8 @@ func Status(err error) *status.Error {
 			e = newer(e, whole, causes...)
 		}
 		return e
+	case errors.Is(err, ErrClosed):
+		return status.New(status.DatabaseUnavailable, "50N42", "This server has closed its replica of the database; run the transaction again.")
 	case errors.Is(err, ErrDeadlock):
 		return status.New(status.DeadlockDetected, "50N05", "The transaction would wait for another one that waits for it; run it again.")
 	case errors.Is(err, ErrLockTimeout):

@@ -51,11 +51,17 @@ type Config struct {
 	Strict bool
 	// OnStopped, if set, is told from within Apply why it returns replication.ErrStopped.
 	OnStopped func(error)
+
+	// PageCache holds the graph and its indexes, and is shared between databases; nil means an own one of 256 MiB.
+	PageCache *PageCache
 }
 
 func (cfg Config) withDefaults() Config {
 	if cfg.FS == nil {
 		cfg.FS = vfs.Default
+	}
+	if cfg.PageCache == nil {
+		cfg.PageCache = NewPageCache(defaultPageCache)
 	}
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
@@ -78,12 +84,13 @@ type Store struct {
 	applyMu sync.Mutex // Apply, Checkpoint, Restore
 	db      *pebble.DB
 	state   atomic.Pointer[state]
+	pages   atomic.Pointer[pageFiles]
 	applied waiter.Waiter
 	locks   lockTable
 	seen    dedupe
 	unsaved unsaved
 	usage   usage
-	loaded  atomic.Bool // all of the store was read once
+	loaded  atomic.Bool // Open has succeeded
 
 	landings landings
 	pins     sync.Map // *pin by log index
@@ -96,13 +103,15 @@ type Store struct {
 	busy    map[graph.IndexID]bool
 }
 
-// Open opens the copy in cfg.Dir, making an empty one if there is none, and
-// loads it into memory.
+// Open opens the copy in cfg.Dir, making an empty one if there is none. It reads
+// all records only if the page files are missing or do not match them.
 func Open(cfg Config) (*Store, error) {
 	s := &Store{cfg: cfg.withDefaults(), locks: lockTable{locks: map[uint64]*lock{}}, usage: usage{since: time.Now()}}
 	if err := s.finishRestore(); err != nil {
 		return nil, err
 	}
+	s.applyMu.Lock()
+	defer s.applyMu.Unlock()
 	err := s.open()
 	if durable.Damaged(err) {
 		err = fmt.Errorf("%w: %v", ErrDamaged, err)
@@ -118,18 +127,28 @@ func (s *Store) open() error {
 	s.db = db
 	err = s.checkFormat()
 	var st *state
+	var pages *pageFiles
 	if err == nil {
-		st, err = s.load()
+		st, pages, err = s.load()
 	}
 	if err != nil {
 		return errors.Join(fmt.Errorf("load store: %w", err), db.Close())
 	}
+	pages.serving.Store(true)
+	replaced := s.pages.Swap(pages)
 	s.loaded.Store(true)
 	s.working, s.stop = context.WithCancel(context.Background())
 	s.busy = map[graph.IndexID]bool{}
 	s.state.Store(st)
 	s.unsaved.touched, s.unsaved.seen, s.unsaved.saved = touched{}, nil, st.position
+	if replaced != nil {
+		replaced.release()
+	}
 	s.startWork(st)
+	if s.small() {
+		pages.schedule.backlog = 0
+	}
+	s.addBacklog(0)
 	s.applied.Advance(st.position.Index)
 	return nil
 }
@@ -149,10 +168,11 @@ func (s *Store) options() *pebble.Options {
 		Logger: pebbleLog{s.cfg},
 		EventListener: &pebble.EventListener{DataCorruption: func(i pebble.DataCorruptionInfo) {
 			if s.loaded.Load() { // before that, Open tells of it
-				pebbleLog{s.cfg}.Fatalf("%s: %v", i.Path, i.Details)
+				pebbleLog{s.cfg}.Fatalf("%s: %v", i.Path, errors.Join(i.Details, s.pages.Load().discardManifest()))
 			}
 		}},
 	}
+	o.Experimental.DisableIngestAsFlushable = func() bool { return true } // the WAL holds batches only
 	if s.cfg.Cache != nil {
 		o.Cache = s.cfg.Cache
 	} else {
@@ -175,8 +195,13 @@ func (s *Store) Close() error {
 	s.quiesce()
 	s.applyMu.Lock()
 	defer s.applyMu.Unlock()
+	pages := s.pages.Load()
+	defer pages.close()
 	if err := errors.Join(s.save(), s.db.Flush()); err != nil {
 		return errors.Join(fmt.Errorf("flush store: %w", err), s.db.Close())
+	}
+	if pages.schedule.backlog > 0 {
+		s.refreshManifest()
 	}
 	return s.db.Close()
 }
@@ -221,36 +246,6 @@ func (s *Store) checkFormat() error {
 	return nil
 }
 
-// load reads everything into a state.
-func (s *Store) load() (*state, error) {
-	st := newState()
-	st.position.Incarnation = s.cfg.Incarnation
-	s.seen = newDedupe()
-	it, err := s.db.NewIter(nil)
-	if err != nil {
-		return nil, err
-	}
-	defer it.Close()
-	var defs *schema
-	for it.First(); it.Valid(); it.Next() {
-		key := it.Key()
-		value, err := it.ValueAndErr()
-		if err != nil {
-			return nil, err
-		}
-		if err := st.loadKey(key, value, &s.seen, &defs); err != nil {
-			return nil, fmt.Errorf("key %x: %w", key, err)
-		}
-	}
-	if err := it.Error(); err != nil {
-		return nil, err
-	}
-	s.seen.sortTokens()
-	st.finishLoad(defs)
-	st.changed = st.position.Index
-	return st, nil
-}
-
 func (st *state) loadKey(key, value []byte, seen *dedupe, defs **schema) error {
 	r := reader{b: value}
 	switch key[0] {
@@ -263,20 +258,6 @@ func (st *state) loadKey(key, value []byte, seen *dedupe, defs **schema) error {
 		if id != binary.BigEndian.Uint32(key[2:]) {
 			return ErrDamaged
 		}
-	case prefixNode:
-		n, err := decodeNode(value)
-		if err != nil {
-			return err
-		}
-		n.gen = st.gen
-		st.nodes.set(binary.BigEndian.Uint64(key[1:]), n)
-	case prefixRel:
-		rel, err := decodeRel(value)
-		if err != nil {
-			return err
-		}
-		rel.gen = st.gen
-		st.rels.set(binary.BigEndian.Uint64(key[1:]), rel)
 	case prefixSchema:
 		*defs = r.schema()
 	case prefixOrigin:
@@ -290,44 +271,6 @@ func (st *state) loadKey(key, value []byte, seen *dedupe, defs **schema) error {
 		return ErrDamaged
 	}
 	return r.err
-}
-
-// finishLoad builds what is derived from the records: label and type sets,
-// adjacency and indexes.
-func (st *state) finishLoad(defs *schema) {
-	for i, n, ok := st.nodes.next(0); ok; i, n, ok = st.nodes.next(i + 1) {
-		for _, l := range n.labels {
-			st.set(&st.labels, uint32(l)).put(i, true)
-		}
-	}
-	for i, r, ok := st.rels.next(0); ok; i, r, ok = st.rels.next(i + 1) {
-		st.set(&st.types, uint32(r.typ)).put(i, true)
-		st.nodes.get(uint64(r.start)).load(0, r.typ, edge{graph.RelID(i), r.end})
-		st.nodes.get(uint64(r.end)).load(1, r.typ, edge{graph.RelID(i), r.start})
-	}
-	if defs == nil {
-		st.addIndex(graph.Index{Name: lookupNames[false], Type: graph.IndexLookup, Online: true, Populated: 100})
-		st.addIndex(graph.Index{Name: lookupNames[true], Type: graph.IndexLookup, Relationship: true, Online: true, Populated: 100})
-	} else {
-		st.schema = defs
-		for _, d := range defs.indexes {
-			st.openIndex(d, atOpen)
-		}
-	}
-	st.ownSet, st.ownIndex = nil, false
-	for k := range st.tokens {
-		st.tokens[k].owned = false
-	}
-}
-
-// load adds an edge to a record that nobody else sees yet.
-func (n *nodeRecord) load(dir int, t graph.TypeID, e edge) {
-	te := n.edges(dir, t)
-	if te == nil {
-		n.ends[dir] = append(n.ends[dir], typeEdges{typ: t})
-		te = &n.ends[dir][len(n.ends[dir])-1]
-	}
-	te.add(e)
 }
 
 // Checkpoint writes a consistent copy of the store into dir, which must not exist.
@@ -351,6 +294,10 @@ func (s *Store) Restore(dir string) error {
 	defer s.applyMu.Unlock()
 	if err := s.db.Close(); err != nil {
 		return fmt.Errorf("close store: %w", err)
+	}
+	s.pages.Load().detach()
+	if err := (folder{s.cfg.FS, dir}).removePages(); err != nil { // only what this replica has derived is trusted
+		return fmt.Errorf("move checkpoint: %w", err)
 	}
 	if err := s.cfg.FS.Rename(dir, s.incoming()); err != nil {
 		return fmt.Errorf("move checkpoint: %w", err)

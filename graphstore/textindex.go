@@ -2,10 +2,10 @@ package graphstore
 
 import (
 	"encoding/binary"
-	"strings"
+	"math"
 
 	"graticule/graph"
-	"graticule/internal/snapmap"
+	"graticule/graphstore/internal/paged"
 )
 
 // A gramSet is what a TEXT index keeps: the strings of one property in order,
@@ -14,17 +14,34 @@ import (
 // part; a shorter part reads all strings. Whoever asks checks the answers.
 type gramSet struct {
 	strings *rangeSet
-	grams   *snapmap.Keys // trigram, then id in eight bytes
+	grams   paged.Tree // trigram, then id in eight bytes
 }
 
 const gram = 3 // bytes
 
 func newGramSet() *gramSet {
-	return &gramSet{newRangeSet(), snapmap.NewKeys()}
+	return &gramSet{strings: newRangeSet()}
 }
 
 func (g *gramSet) fork() structure {
 	return &gramSet{g.strings.fork().(*rangeSet), g.grams.Fork()}
+}
+
+func (g *gramSet) place(f *paged.File) {
+	g.strings.tree = paged.NewTree(f)
+	g.grams = paged.NewTree(f)
+}
+
+func (g *gramSet) unread() []*paged.Tree { return []*paged.Tree{&g.strings.tree, &g.grams} }
+
+func (g *gramSet) encode(e *paged.Encoder) {
+	e.Tree(&g.strings.tree)
+	e.Tree(&g.grams)
+}
+
+func (g *gramSet) decode(d *paged.Decoder) {
+	g.strings.tree = d.Tree()
+	g.grams = d.Tree()
 }
 
 func (g *gramSet) len() int { return g.strings.len() }
@@ -46,7 +63,7 @@ func (g *gramSet) change(id uint64, before, after []graph.Value) {
 		eachGram(before[0].AsString(), id, func(entry string) { g.grams.Delete(entry) })
 	}
 	if has {
-		eachGram(after[0].AsString(), id, func(entry string) { g.grams.Add(entry) })
+		eachGram(after[0].AsString(), id, func(entry string) { g.grams.Set(entry, "") })
 	}
 }
 
@@ -81,14 +98,8 @@ func (g *gramSet) seek(q graph.RangeQuery) idCursor {
 	}
 	rarest, least := "", 0
 	for i := 0; i+gram <= len(q.Infix); i++ {
-		n, prefix := 0, q.Infix[i:i+gram]
-		g.grams.Ascend(prefix, func(entry string) bool {
-			if !strings.HasPrefix(entry, prefix) || rarest != "" && n >= least {
-				return false
-			}
-			n++
-			return true
-		})
+		prefix := q.Infix[i : i+gram]
+		n := g.grams.Rank(prefix+paged.IDKey(math.MaxUint64)) - g.grams.Rank(prefix)
 		if rarest == "" || n < least {
 			rarest, least = prefix, n
 		}
@@ -98,13 +109,10 @@ func (g *gramSet) seek(q graph.RangeQuery) idCursor {
 
 func (g *gramSet) with(prefix string) []uint64 {
 	var ids []uint64
-	g.grams.Ascend(prefix, func(entry string) bool {
-		if !strings.HasPrefix(entry, prefix) {
-			return false
-		}
-		ids = append(ids, idOf(entry))
-		return true
-	})
+	c := g.grams.Seek(prefix)
+	for c.Next() && c.HasPrefix(prefix) {
+		ids = append(ids, c.Uint64(0))
+	}
 	return ids
 }
 

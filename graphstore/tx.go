@@ -2,9 +2,11 @@ package graphstore
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"graticule/graph"
+	"graticule/graphstore/internal/paged"
 	"graticule/replication"
 )
 
@@ -40,6 +42,8 @@ type Tx struct {
 	current bool // see Current
 	used    []reads
 	last    lookup
+	lists   *recentLists
+	holds   uint32 // 1 while it has a reference to the page file; atomic
 
 	writeCount    uint64
 	dataWritten   bool // a transaction changes data or the schema, never both
@@ -64,8 +68,11 @@ func (s *idSet[T]) add(id T) {
 
 // Begin starts a transaction on the newest applied state. ctx ends its lock waits.
 func (s *Store) Begin(ctx context.Context, cfg TxConfig) (*Tx, error) {
-	st := s.state.Load()
-	tx := &Tx{store: s, ctx: ctx, cfg: cfg, base: st, state: st}
+	st, holds, err := s.acquire()
+	if err != nil {
+		return nil, err
+	}
+	tx := &Tx{store: s, ctx: ctx, cfg: cfg, base: st, state: st, holds: holds}
 	if cfg.Write {
 		tx.state = st.fork()
 		tx.state.linksLate = true
@@ -73,6 +80,21 @@ func (s *Store) Begin(ctx context.Context, cfg TxConfig) (*Tx, error) {
 		tx.fp = footprint{reads: hashes{list: []uint64{fpSchema}}}
 	}
 	return tx, nil
+}
+
+// acquire returns the newest state, and how many references to its page file it took.
+func (s *Store) acquire() (*state, uint32, error) {
+	for {
+		switch st := s.state.Load(); {
+		case st.file.Acquire():
+			return st, 1, nil
+		case st != s.state.Load(): // replaced by Restore
+		case st.file.Size() == 0: // closed, with all pages in memory
+			return st, 0, nil
+		default:
+			return nil, 0, ErrClosed
+		}
+	}
 }
 
 // Shared gives a transaction on the same snapshot for another goroutine, nil when
@@ -119,6 +141,9 @@ func (tx *Tx) Again(cfg TxConfig) (*Tx, error) {
 // once, from then on by several goroutines.
 func (tx *Tx) Close() {
 	tx.store.locks.releaseAll(tx)
+	if atomic.SwapUint32(&tx.holds, 0) == 1 {
+		tx.base.file.Release()
+	}
 	if len(tx.used) > 0 {
 		tx.store.usage.add(tx.used)
 		tx.used = nil
@@ -127,35 +152,29 @@ func (tx *Tx) Close() {
 
 // Prepare checks what can be checked here and gives what the leader needs; nil
 // when nothing was written. The ID and the Token are the caller's to set.
-func (tx *Tx) Prepare() (*Commit, error) {
+func (tx *Tx) Prepare() (_ *Commit, err error) {
+	defer paged.Catch(&err)
 	if !tx.cfg.Write || tx.writeCount == 0 {
 		return nil, nil
 	}
 	for id := range tx.deletedNodes {
 		// The record is gone from the fork, but edges may point at the node from the base.
-		if n := tx.base.nodes.get(uint64(id)); n != nil {
+		if tx.base.nodes.Has(uint64(id)) {
 			tx.fp.read(mix(fpEdges, uint64(id), anyOf, 0))
 			tx.fp.read(mix(fpEdges, uint64(id), anyOf, 1))
-			for dir := range n.ends {
-				for i := range n.ends[dir] {
-					te := &n.ends[dir][i]
-					for c := range te.chunks() {
-						for _, e := range te.chunk(c) {
-							if _, gone := tx.deletedRels[e.rel]; !gone {
-								return nil, &StillConnectedError{Node: id}
-							}
-						}
-					}
+			for dir := range 2 {
+				if _, left := tx.base.edges.first(id, dir, nil, func(r graph.RelID) bool { return !tx.RelDeleted(r) }); left {
+					return nil, &StillConnectedError{Node: id}
 				}
 			}
 		}
 	}
 	if len(tx.deletedNodes) > 0 {
 		for id := range tx.createdRels {
-			if r := tx.state.rels.get(uint64(id)); r != nil {
-				for _, end := range []graph.NodeID{r.start, r.end} {
-					if tx.state.nodes.get(uint64(end)) == nil {
-						return nil, &StillConnectedError{Node: end, Created: tx.base.nodes.get(uint64(end)) == nil}
+			if r := tx.state.relEnds(id); r.Exists {
+				for _, end := range []graph.NodeID{r.Start, r.End} {
+					if !tx.state.nodes.Has(uint64(end)) {
+						return nil, &StillConnectedError{Node: end, Created: !tx.base.nodes.Has(uint64(end))}
 					}
 				}
 			}
@@ -188,7 +207,7 @@ func (tx *Tx) checkConstraints() error {
 				continue
 			}
 			for _, id := range tx.changedRels.sorted() {
-				if r := tx.state.rels.get(uint64(id)); r != nil && uint32(r.typ) == t {
+				if r := tx.state.relEnds(id); r.Exists && uint32(r.Type) == t {
 					if err := tx.state.checkEntity(d, uint64(id)); err != nil {
 						return err
 					}
@@ -201,7 +220,7 @@ func (tx *Tx) checkConstraints() error {
 			continue
 		}
 		for _, id := range tx.changedNodes.sorted() {
-			if n := tx.state.nodes.get(uint64(id)); n != nil && n.hasLabel(graph.LabelID(l)) {
+			if tx.state.nodes.get(uint64(id)).hasLabel(graph.LabelID(l)) {
 				if err := tx.state.checkEntity(d, uint64(id)); err != nil {
 					return err
 				}

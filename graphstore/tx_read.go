@@ -163,8 +163,8 @@ type lookup struct {
 }
 
 // matches compares by order keys, so that 1 equals 1.0.
-func (s *state) matches(n *nodeRecord, labels []graph.LabelID, keys []graph.KeyID, values []graph.Value) bool {
-	if n == nil {
+func (s *state) matches(n row, labels []graph.LabelID, keys []graph.KeyID, values []graph.Value) bool {
+	if n == "" {
 		return false
 	}
 	for _, l := range labels {
@@ -173,7 +173,7 @@ func (s *state) matches(n *nodeRecord, labels []graph.LabelID, keys []graph.KeyI
 		}
 	}
 	for i, k := range keys {
-		if !sameValue(propOf(n.props, k), values[i]) {
+		if !sameValue(n.prop(k), values[i]) {
 			return false
 		}
 	}
@@ -197,7 +197,7 @@ func sameValue(a, b graph.Value) bool {
 // NodesExist tells for each id whether the node is there.
 func (tx *Tx) NodesExist(ids []graph.NodeID, out []bool) error {
 	for i, id := range ids {
-		out[i] = tx.state.nodes.get(uint64(id)) != nil
+		out[i] = tx.state.nodes.Has(uint64(id))
 		if tx.reading() {
 			tx.fp.read(mix(fpNode, uint64(id)))
 		}
@@ -209,9 +209,7 @@ func (tx *Tx) NodesExist(ids []graph.NodeID, out []bool) error {
 func (tx *Tx) NodeLabels(ids []graph.NodeID, out *graph.LabelSets) error {
 	out.Reset()
 	for _, id := range ids {
-		if n := tx.state.nodes.get(uint64(id)); n != nil {
-			out.Label = append(out.Label, n.labels...)
-		}
+		out.Label = tx.state.nodes.get(uint64(id)).labels(out.Label)
 		out.Offset = append(out.Offset, int32(len(out.Label)))
 		if tx.reading() {
 			tx.fp.read(mix(fpNodeLabel, uint64(id), anyOf))
@@ -222,9 +220,14 @@ func (tx *Tx) NodeLabels(ids []graph.NodeID, out *graph.LabelSets) error {
 
 // HasLabel tells for each node whether it has the label.
 func (tx *Tx) HasLabel(ids []graph.NodeID, label graph.LabelID, out []bool) error {
+	set := tx.state.labelSet(label)
+	universal := set != nil && set.n == int64(tx.state.nodes.Len())
 	for i, id := range ids {
-		n := tx.state.nodes.get(uint64(id))
-		out[i] = n != nil && n.hasLabel(label)
+		if universal {
+			out[i] = tx.state.nodes.Has(uint64(id))
+		} else {
+			out[i] = set.has(uint64(id))
+		}
 		if tx.reading() {
 			tx.fp.read(mix(fpNodeLabel, uint64(id), tx.labelHash(label)))
 		}
@@ -235,10 +238,7 @@ func (tx *Tx) HasLabel(ids []graph.NodeID, label graph.LabelID, out []bool) erro
 // NodeProperty fetches one property of many nodes.
 func (tx *Tx) NodeProperty(ids []graph.NodeID, key graph.KeyID, out []graph.Value) error {
 	for i, id := range ids {
-		out[i] = graph.Null
-		if n := tx.state.nodes.get(uint64(id)); n != nil {
-			out[i] = propOf(n.props, key)
-		}
+		out[i] = tx.value(tx.state.nodes.get(uint64(id)).encoded(key))
 		if tx.reading() {
 			tx.fp.read(mix(fpNodeProp, uint64(id), tx.keyHash(key)))
 		}
@@ -249,10 +249,7 @@ func (tx *Tx) NodeProperty(ids []graph.NodeID, key graph.KeyID, out []graph.Valu
 // RelProperty fetches one property of many relationships.
 func (tx *Tx) RelProperty(ids []graph.RelID, key graph.KeyID, out []graph.Value) error {
 	for i, id := range ids {
-		out[i] = graph.Null
-		if r := tx.state.rels.get(uint64(id)); r != nil {
-			out[i] = propOf(r.props, key)
-		}
+		out[i] = tx.value(tx.state.rels.get(uint64(id)).encoded(key))
 		if tx.reading() {
 			tx.fp.read(mix(fpRelProp, uint64(id), tx.keyHash(key)))
 		}
@@ -265,8 +262,8 @@ func (tx *Tx) NodeProperties(id graph.NodeID, out []graph.Property) ([]graph.Pro
 	if tx.reading() {
 		tx.fp.read(mix(fpNodeAny, uint64(id)))
 	}
-	if n := tx.state.nodes.get(uint64(id)); n != nil {
-		out = append(out, n.props...)
+	for key, value := range tx.state.nodes.get(uint64(id)).properties {
+		out = append(out, graph.Property{Key: key, Value: tx.value(value)})
 	}
 	return out, nil
 }
@@ -276,18 +273,13 @@ func (tx *Tx) RelProperties(id graph.RelID, out []graph.Property) ([]graph.Prope
 	if tx.reading() {
 		tx.fp.read(mix(fpRelAny, uint64(id)))
 	}
-	if r := tx.state.rels.get(uint64(id)); r != nil {
-		out = append(out, r.props...)
+	for key, value := range tx.state.rels.get(uint64(id)).properties {
+		out = append(out, graph.Property{Key: key, Value: tx.value(value)})
 	}
 	return out, nil
 }
 
-func (s *state) relEnds(id graph.RelID) graph.RelEnds {
-	if r := s.rels.get(uint64(id)); r != nil {
-		return graph.RelEnds{Start: r.start, End: r.end, Type: r.typ, Exists: true}
-	}
-	return graph.RelEnds{}
-}
+func (s *state) relEnds(id graph.RelID) graph.RelEnds { return s.rels.get(uint64(id)).ends() }
 
 // RelEnds gives the ends and type of each relationship. Of one that this
 // transaction has deleted, but has not made, it gives the type.
@@ -310,11 +302,12 @@ func (tx *Tx) Node(id graph.NodeID) *graph.Node {
 		tx.fp.read(mix(fpNodeAny, uint64(id)))
 	}
 	n := tx.state.nodes.get(uint64(id))
-	if n == nil {
+	if n == "" {
 		return nil
 	}
-	out := &graph.Node{ID: id, Labels: make([]string, len(n.labels)), Properties: tx.propMap(n.props)}
-	for i, l := range n.labels {
+	labels := n.labels(new(labelRoom)[:0])
+	out := &graph.Node{ID: id, Labels: make([]string, len(labels)), Properties: tx.propMap(n)}
+	for i, l := range labels {
 		out.Labels[i] = tx.LabelName(l)
 	}
 	return out
@@ -326,16 +319,17 @@ func (tx *Tx) Relationship(id graph.RelID) *graph.Relationship {
 		tx.fp.read(mix(fpRelAny, uint64(id)))
 	}
 	r := tx.state.rels.get(uint64(id))
-	if r == nil {
+	if r == "" {
 		return nil
 	}
-	return &graph.Relationship{ID: id, Start: r.start, End: r.end, Type: tx.TypeName(r.typ), Properties: tx.propMap(r.props)}
+	ends := r.ends()
+	return &graph.Relationship{ID: id, Start: ends.Start, End: ends.End, Type: tx.TypeName(ends.Type), Properties: tx.propMap(r)}
 }
 
-func (tx *Tx) propMap(props []graph.Property) *graph.Map {
-	m := graph.NewMap(len(props))
-	for _, p := range props {
-		m.Put(tx.KeyName(p.Key), p.Value)
+func (tx *Tx) propMap(r row) *graph.Map {
+	m := graph.NewMap(r.propCount())
+	for key, value := range r.properties {
+		m.Put(tx.KeyName(key), tx.value(value))
 	}
 	return m
 }

@@ -57,7 +57,7 @@ func (tx *Tx) CreateRel(t graph.TypeID, start, end graph.NodeID) (graph.RelID, e
 		return 0, err
 	}
 	for _, n := range []graph.NodeID{start, end} {
-		if tx.state.nodes.get(uint64(n)) == nil {
+		if !tx.state.nodes.Has(uint64(n)) {
 			return 0, &MissingNodeError{Node: n}
 		}
 		tx.fp.read(mix(fpNode, uint64(n)))
@@ -96,13 +96,13 @@ func (tx *Tx) SetNodeProperty(id graph.NodeID, key graph.KeyID, v graph.Value) (
 		return false, ErrNotStorable
 	}
 	n := tx.state.nodes.get(uint64(id))
-	if n == nil {
+	if n == "" {
 		return false, nil
 	}
 	if err := tx.lockNode(id); err != nil {
 		return false, err
 	}
-	old := propOf(n.props, key)
+	old := n.prop(key)
 	if old.IsNull() && v.IsNull() {
 		tx.fp.read(mix(fpNodeProp, uint64(id), tx.keyHash(key)))
 		return false, nil
@@ -122,10 +122,11 @@ func (tx *Tx) SetNodeProperty(id graph.NodeID, key graph.KeyID, v graph.Value) (
 		tx.fp.write(mix(fpNodeProp, uint64(id), tx.keyHash(key)))
 		tx.fp.write(mix(fpNodeAny, uint64(id)))
 	}
-	tx.writeValues(n.labels, key, old, v)
+	labels := n.labels(new(labelRoom)[:0])
+	tx.writeValues(labels, key, old, v)
 	tx.state.setNodeProp(id, key, v)
 	tx.changedNodes.add(id)
-	return true, tx.checkUnique(id, n.labels, key)
+	return true, tx.checkUnique(id, labels, key)
 }
 
 // same tells whether to write v in the place of old would change nothing. That it
@@ -190,7 +191,7 @@ func (tx *Tx) checkUnique(id graph.NodeID, labels []graph.LabelID, key graph.Key
 		if key != anyKey && !slices.Contains(d.Properties, tx.KeyName(key)) {
 			continue
 		}
-		if err := tx.takeValues(d, tx.labelHash(graph.LabelID(l)), uint64(id), tx.state.nodes.get(uint64(id)).props); err != nil {
+		if err := tx.takeValues(d, tx.labelHash(graph.LabelID(l)), uint64(id), tx.state.nodes.get(uint64(id))); err != nil {
 			return err
 		}
 	}
@@ -203,7 +204,7 @@ func (tx *Tx) checkUniqueRel(id graph.RelID, t graph.TypeID, key graph.KeyID) er
 		if !d.Relationship || !backed(d.Type) || d.Label != tx.TypeName(t) || !slices.Contains(d.Properties, tx.KeyName(key)) {
 			continue
 		}
-		if err := tx.takeValues(d, tx.typeHash(t), uint64(id), tx.state.rels.get(uint64(id)).props); err != nil {
+		if err := tx.takeValues(d, tx.typeHash(t), uint64(id), tx.state.rels.get(uint64(id))); err != nil {
 			return err
 		}
 	}
@@ -212,15 +213,15 @@ func (tx *Tx) checkUniqueRel(id graph.RelID, t graph.TypeID, key graph.KeyID) er
 
 // takeValues makes the values of an entity under a uniqueness or key constraint
 // this transaction's, if it has all of them.
-func (tx *Tx) takeValues(d graph.Constraint, tokenHash, id uint64, props []graph.Property) error {
+func (tx *Tx) takeValues(d graph.Constraint, tokenHash, id uint64, entity row) error {
 	lock := mix(fpValue, tokenHash)
 	var reads []uint64
 	for _, p := range d.Properties {
 		k, known := tx.Key(p)
-		if !known || propOf(props, k).IsNull() {
+		if !known || entity.prop(k).IsNull() {
 			return nil
 		}
-		h := mix(fpValue, tokenHash, tx.keyHash(k), valueHash(propOf(props, k)))
+		h := mix(fpValue, tokenHash, tx.keyHash(k), valueHash(entity.prop(k)))
 		reads = append(reads, h)
 		lock = mix(lock, h)
 	}
@@ -282,13 +283,13 @@ func (tx *Tx) SetRelProperty(id graph.RelID, key graph.KeyID, v graph.Value) (bo
 		return false, ErrNotStorable
 	}
 	r := tx.state.rels.get(uint64(id))
-	if r == nil {
+	if r == "" {
 		return false, nil
 	}
 	if err := tx.lockRel(id); err != nil {
 		return false, err
 	}
-	old := propOf(r.props, key)
+	old := r.prop(key)
 	_, own := tx.createdRels[id] // nobody else can have read it
 	if !own {
 		tx.fp.read(mix(fpRelProp, uint64(id), tx.keyHash(key)))
@@ -308,10 +309,11 @@ func (tx *Tx) SetRelProperty(id graph.RelID, key graph.KeyID, v graph.Value) (bo
 		tx.fp.write(mix(fpRelProp, uint64(id), tx.keyHash(key)))
 		tx.fp.write(mix(fpRelAny, uint64(id)))
 	}
-	tx.writeRelValues(r.typ, key, old, v)
+	ends := r.ends()
+	tx.writeRelValues(ends.Type, key, old, v)
 	tx.state.setRelProp(id, key, v)
 	tx.changedRels.add(id)
-	return true, tx.checkUniqueRel(id, r.typ, key)
+	return true, tx.checkUniqueRel(id, ends.Type, key)
 }
 
 // writeRelValues notes that a property of a relationship of the type changed.
@@ -337,7 +339,7 @@ func (tx *Tx) changeLabel(id graph.NodeID, l graph.LabelID, on bool) (bool, erro
 		return false, err
 	}
 	n := tx.state.nodes.get(uint64(id))
-	if n == nil {
+	if n == "" {
 		return false, nil
 	}
 	if err := tx.lockNode(id); err != nil {
@@ -357,9 +359,9 @@ func (tx *Tx) changeLabel(id graph.NodeID, l graph.LabelID, on bool) (bool, erro
 	for _, h := range []uint64{mix(fpNodeLabel, uint64(id), tx.labelHash(l)), mix(fpNodeLabel, uint64(id), anyOf), mix(fpNodeAny, uint64(id)), mix(fpLabel, tx.labelHash(l))} {
 		tx.fp.write(h)
 	}
-	for _, p := range n.props {
-		tx.fp.write(mix(fpKey, tx.labelHash(l), tx.keyHash(p.Key)))
-		tx.fp.write(mix(fpValue, tx.labelHash(l), tx.keyHash(p.Key), valueHash(p.Value)))
+	for key, value := range n.properties {
+		tx.fp.write(mix(fpKey, tx.labelHash(l), tx.keyHash(key)))
+		tx.fp.write(mix(fpValue, tx.labelHash(l), tx.keyHash(key), valueHash(decodeValue(value))))
 	}
 	tx.state.setLabel(id, l, on)
 	tx.changedNodes.add(id)
@@ -376,7 +378,7 @@ func (tx *Tx) DeleteNode(id graph.NodeID) (bool, error) {
 		return false, err
 	}
 	n := tx.state.nodes.get(uint64(id))
-	if n == nil {
+	if n == "" {
 		return false, nil
 	}
 	if err := tx.lockNode(id); err != nil {
@@ -389,13 +391,14 @@ func (tx *Tx) DeleteNode(id graph.NodeID) (bool, error) {
 	for _, h := range []uint64{mix(fpNode, uint64(id)), mix(fpNodeAny, uint64(id)), mix(fpNodeLabel, uint64(id), anyOf), mix(fpLabel, noLabel)} {
 		tx.fp.write(h)
 	}
-	for _, l := range n.labels {
+	labels := n.labels(new(labelRoom)[:0])
+	for _, l := range labels {
 		tx.fp.write(mix(fpNodeLabel, uint64(id), tx.labelHash(l)))
 		tx.fp.write(mix(fpLabel, tx.labelHash(l)))
 	}
-	for _, p := range n.props {
-		tx.fp.write(mix(fpNodeProp, uint64(id), tx.keyHash(p.Key)))
-		tx.writeValues(n.labels, p.Key, p.Value)
+	for key, value := range n.properties {
+		tx.fp.write(mix(fpNodeProp, uint64(id), tx.keyHash(key)))
+		tx.writeValues(labels, key, decodeValue(value))
 	}
 	// Edges of this transaction's own must be gone by commit: Prepare checks those of the base and of created relationships.
 	tx.state.deleteNode(id)
@@ -409,7 +412,7 @@ func (tx *Tx) DeleteRel(id graph.RelID) (bool, error) {
 		return false, err
 	}
 	r := tx.state.rels.get(uint64(id))
-	if r == nil {
+	if r == "" {
 		return false, nil
 	}
 	if err := tx.lockRel(id); err != nil {
@@ -419,11 +422,12 @@ func (tx *Tx) DeleteRel(id graph.RelID) (bool, error) {
 	tx.rec.op(opDeleteRel, uint64(id))
 	tx.fp.read(mix(fpRel, uint64(id)))
 	tx.fp.read(mix(fpRelAny, uint64(id)))
-	tx.writeRel(id, r.typ, r.start, r.end)
+	ends := r.ends()
+	tx.writeRel(id, ends.Type, ends.Start, ends.End)
 	tx.fp.write(mix(fpRelAny, uint64(id)))
-	for _, p := range r.props {
-		tx.fp.write(mix(fpRelProp, uint64(id), tx.keyHash(p.Key)))
-		tx.writeRelValues(r.typ, p.Key, p.Value)
+	for key, value := range r.properties {
+		tx.fp.write(mix(fpRelProp, uint64(id), tx.keyHash(key)))
+		tx.writeRelValues(ends.Type, key, decodeValue(value))
 	}
 	tx.state.deleteRel(id)
 	tx.deletedRels.add(id)

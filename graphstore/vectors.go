@@ -3,11 +3,12 @@ package graphstore
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 
 	"graticule/graph"
+	"graticule/graphstore/internal/paged"
 	"graticule/graphstore/vector"
-	"graticule/internal/snapmap"
 )
 
 // A vectorSet is the structure of a vector index. Linking a vector into a graph
@@ -17,10 +18,13 @@ import (
 // sees is always exactly its snapshot; which near vectors an approximate graph
 // misses may differ from copy to copy.
 type vectorSet struct {
-	cfg    vector.Config
-	dim    int                   // of all vectors, 0: any
-	graphs map[int]*vector.Graph // by dimension; never changed
-	recent *snapmap.Map[uint64, []float32]
+	cfg     vector.Config
+	dim     int                   // of all vectors, 0: any
+	graphs  map[int]*vector.Graph // by dimension; never changed
+	file    *paged.File
+	recent  paged.Table // by id: the clock of its last change, as paged.IDKey. It hides what is filed.
+	vectors paged.Table // of the recent ids that have one
+	clock   uint64      // counts changes
 }
 
 const (
@@ -29,7 +33,7 @@ const (
 )
 
 func newVectorSet(d graph.Index) *vectorSet {
-	v := &vectorSet{graphs: map[int]*vector.Graph{}, recent: &snapmap.Map[uint64, []float32]{}}
+	v := &vectorSet{graphs: map[int]*vector.Graph{}}
 	integer := func(key string) int {
 		if n := config(d, key); n.Kind() == graph.KindInt {
 			return int(n.AsInt())
@@ -45,8 +49,34 @@ func newVectorSet(d graph.Index) *vectorSet {
 
 func (v *vectorSet) fork() structure {
 	c := *v
-	c.recent = v.recent.Fork()
+	c.recent, c.vectors = v.recent.Fork(), v.vectors.Fork()
 	return &c
+}
+
+func (v *vectorSet) place(f *paged.File) {
+	v.file, v.recent, v.vectors = f, paged.NewTable(f), paged.NewTable(f)
+}
+
+func (v *vectorSet) unread() []*paged.Tree { return nil }
+
+func (v *vectorSet) encode(e *paged.Encoder) {
+	e.Uint(v.clock)
+	e.Table(&v.recent)
+	e.Table(&v.vectors)
+	e.Int(len(v.graphs))
+	for _, dim := range slices.Sorted(maps.Keys(v.graphs)) {
+		e.Int(dim)
+		v.graphs[dim].Encode(e)
+	}
+}
+
+func (v *vectorSet) decode(d *paged.Decoder) {
+	v.clock, v.recent, v.vectors = d.Uint(), d.Table(), d.Table()
+	for range d.Count() {
+		g := vector.New(v.cfg)
+		v.graphs[d.Int()] = g
+		g.Decode(d)
+	}
 }
 
 func (v *vectorSet) len() int {
@@ -96,10 +126,11 @@ func (v *vectorSet) vector(values []graph.Value) []float32 {
 func (v *vectorSet) holds(values []graph.Value) bool { return v.vector(values) != nil }
 
 func (v *vectorSet) change(id uint64, _, after []graph.Value) {
-	if x := v.vector(after); x != nil || v.filed(id) {
-		v.recent.Set(id, x) // nil hides what is filed
-	} else {
-		v.recent.Delete(id)
+	// A recent vector may be on its way into a graph, so its removal is recorded too.
+	if x := v.vector(after); x != nil || v.recent.Has(id) || v.filed(id) {
+		v.clock++
+		v.recent.Set(id, paged.IDKey(v.clock))
+		v.vectors.Set(id, paged.FromWords(x))
 	}
 }
 
@@ -116,62 +147,64 @@ func (v *vectorSet) search(query []float32, k int) []vector.Hit {
 	var hits []vector.Hit
 	if g := v.graphs[len(query)]; g != nil {
 		hits = g.Search(query, k, func(id uint64) bool {
-			_, changed := v.recent.Get(id)
-			return !changed
+			return !v.recent.Has(id)
 		})
 	}
-	v.recent.Scan(func(id uint64, x []float32) bool {
-		if len(x) == len(query) {
+	for id, ok := v.vectors.Next(0); ok; id, ok = v.vectors.Next(id + 1) {
+		if x := paged.Words[float32](v.vectors.Get(id)); len(x) == len(query) {
 			hits = append(hits, vector.Hit{ID: id, Score: v.cfg.Similarity.Score(query, x)})
 		}
-		return true
-	})
+	}
 	slices.SortFunc(hits, func(a, b vector.Hit) int { return cmp.Or(cmp.Compare(b.Score, a.Score), cmp.Compare(a.ID, b.ID)) })
 	return hits[:min(k, len(hits))]
 }
 
-// absorbed gives a set with the recent changes of v in its graphs, and those
-// changes. It takes at most recentMost of them.
-func (v *vectorSet) absorbed(ctx context.Context, tick func()) (*vectorSet, map[uint64][]float32, error) {
-	next := &vectorSet{cfg: v.cfg, dim: v.dim, graphs: map[int]*vector.Graph{}, recent: &snapmap.Map[uint64, []float32]{}}
+// An absorption is the graphs of a set after its changes up to a clock, of the ids below end, were moved into them.
+type absorption struct {
+	graphs     map[int]*vector.Graph
+	clock, end uint64
+}
+
+// absorbed moves at most recentMost recent changes into forks of the graphs.
+func (v *vectorSet) absorbed(ctx context.Context, tick func()) (absorption, error) {
+	a := absorption{graphs: map[int]*vector.Graph{}, clock: v.clock}
 	for dim, g := range v.graphs {
-		next.graphs[dim] = g.Fork()
+		a.graphs[dim] = g.Fork()
 	}
-	moved := map[uint64][]float32{}
-	var err error
-	v.recent.Scan(func(id uint64, x []float32) bool {
-		if err = ctx.Err(); err != nil || len(moved) == recentMost {
-			return false
+	for range recentMost {
+		id, ok := v.recent.Next(a.end)
+		if !ok || ctx.Err() != nil {
+			break
 		}
-		moved[id] = x
-		for dim, g := range next.graphs {
+		a.end = id + 1
+		x := paged.Words[float32](v.vectors.Get(id))
+		for dim, g := range a.graphs {
 			if dim != len(x) {
 				g.Remove(id)
 			}
 		}
 		if x != nil {
-			g := next.graphs[len(x)]
+			g := a.graphs[len(x)]
 			if g == nil {
 				g = vector.New(v.cfg)
-				next.graphs[len(x)] = g
+				g.Place(v.file)
+				a.graphs[len(x)] = g
 			}
 			g.Put(id, x)
 		}
 		tick()
-		return true
-	})
-	return next, moved, err
+	}
+	return a, ctx.Err()
 }
 
 // linked gives a set with all of v in its graphs.
 func (v *vectorSet) linked(ctx context.Context, tick func()) (*vectorSet, error) {
 	for v.recent.Len() > 0 {
-		next, moved, err := v.absorbed(ctx, tick)
+		moved, err := v.absorbed(ctx, tick)
 		if err != nil {
 			return nil, err
 		}
-		next.recent = v.without(moved)
-		v = next
+		v = v.after(moved)
 	}
 	return v, nil
 }
@@ -187,7 +220,7 @@ func (s *Store) absorb(ctx context.Context, id graph.IndexID) {
 		if !ok || v.recent.Len() < absorbMin {
 			return
 		}
-		next, moved, err := v.absorbed(ctx, func() {})
+		moved, err := v.absorbed(ctx, func() {})
 		if err != nil {
 			return
 		}
@@ -195,24 +228,27 @@ func (s *Store) absorb(ctx context.Context, id graph.IndexID) {
 		st := s.state.Load()
 		if x = st.indexes[id]; x != nil && ctx.Err() == nil {
 			if now, ok := x.body.(*vectorSet); ok {
-				next.recent = now.without(moved)
-				s.publishBody(st, id, next)
+				s.publishBody(st, id, now.after(moved))
 			}
 		}
 		s.applyMu.Unlock()
 	}
 }
 
-// without gives the recent changes that are not among the moved ones.
-func (v *vectorSet) without(moved map[uint64][]float32) *snapmap.Map[uint64, []float32] {
-	out := &snapmap.Map[uint64, []float32]{}
-	v.recent.Scan(func(id uint64, x []float32) bool {
-		if y, ok := moved[id]; !ok || len(x) != len(y) || (len(x) > 0 && &x[0] != &y[0]) {
-			out.Set(id, x)
+// after gives v with the graphs of an absorption, and without the recent changes that they hold.
+func (v *vectorSet) after(a absorption) *vectorSet {
+	next := v.fork().(*vectorSet)
+	next.graphs = a.graphs
+	clock := paged.IDKey(a.clock)
+	for id, ok := v.recent.Next(0); ok && id < a.end; id, ok = v.recent.Next(id + 1) {
+		if v.recent.Get(id) <= clock {
+			next.recent.Set(id, "")
+			next.vectors.Set(id, "")
 		}
-		return true
-	})
-	return out
+	}
+	next.recent.Settle()
+	next.vectors.Settle()
+	return next
 }
 
 // SearchVector gives the k entities of a vector index nearest to a vector, best first.

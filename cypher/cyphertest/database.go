@@ -52,7 +52,7 @@ type Result struct {
 
 // New opens a database whose engine has procedures beside the built-in ones.
 func New(procedures exec.Procedures) (*Database, error) {
-	store, err := graphstore.OpenMemory()
+	store, err := openStore()
 	if err != nil {
 		return nil, err
 	}

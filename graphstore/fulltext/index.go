@@ -2,18 +2,17 @@ package fulltext
 
 import (
 	"encoding/binary"
-	"strings"
 
-	"graticule/internal/snapmap"
+	"graticule/graphstore/internal/paged"
 )
 
 // Index holds the terms of entities with the given fields.
 type Index struct {
 	analyzer *Analyzer
 	fields   []string
-	postings *snapmap.Map[string, []uint32] // field, term, 0, id: the positions
-	terms    *snapmap.Map[string, int64]    // field, term: how many entities have it
-	docs     *snapmap.Map[uint64, *document]
+	postings paged.Tree // field, term, 0, id: a posting
+	terms    paged.Tree // field, term: how many entities have it
+	docs     paged.Tree // id: for each field it has, the field, its length, and its distinct terms with their count
 	stats    []fieldStats
 }
 
@@ -23,14 +22,9 @@ type fieldStats struct {
 	terms int64 // terms in it in all
 }
 
-type document struct {
-	keys    []string // of its postings
-	lengths []int32  // terms by field, -1: the field is not there
-}
-
 // New makes an empty index.
 func New(analyzer *Analyzer, fields []string) *Index {
-	return &Index{analyzer: analyzer, fields: fields, postings: &snapmap.Map[string, []uint32]{}, terms: &snapmap.Map[string, int64]{}, docs: &snapmap.Map[uint64, *document]{}, stats: make([]fieldStats, len(fields))}
+	return &Index{analyzer: analyzer, fields: fields, stats: make([]fieldStats, len(fields))}
 }
 
 // Fork gives a copy to change.
@@ -56,14 +50,11 @@ func postingKey(field int, term string, id uint64) string {
 // Put files the texts of an entity, by field; a field without texts is not there.
 func (x *Index) Put(id uint64, texts [][]string) {
 	x.Remove(id)
-	d := &document{lengths: make([]int32, len(x.fields))}
-	there := false
+	var doc []byte
 	for f, values := range texts {
-		d.lengths[f] = -1
 		if len(values) == 0 {
 			continue
 		}
-		there = true
 		positions := map[string][]uint32{}
 		var order []string
 		base, length := uint32(0), int32(0)
@@ -79,71 +70,82 @@ func (x *Index) Put(id uint64, texts [][]string) {
 			}
 			base += last
 		}
-		d.lengths[f] = length
+		for _, n := range []int{f, int(length), len(order)} {
+			doc = binary.AppendUvarint(doc, uint64(n))
+		}
 		x.stats[f].docs++
 		x.stats[f].terms += int64(length)
 		for _, term := range order {
-			key := postingKey(f, term, id)
-			x.postings.Set(key, positions[term])
-			d.keys = append(d.keys, key)
-			n, _ := x.terms.Get(termKey(f, term))
-			x.terms.Set(termKey(f, term), n+1)
+			x.postings.Set(postingKey(f, term, id), string(newPosting(length, positions[term])))
+			x.countTerm(f, term, 1)
+			doc = append(binary.AppendUvarint(doc, uint64(len(term))), term...)
 		}
 	}
-	if there {
-		x.docs.Set(id, d)
+	if doc != nil {
+		x.docs.Set(paged.IDKey(id), string(doc))
 	}
 }
 
 // Remove takes an entity out.
 func (x *Index) Remove(id uint64) {
-	d, ok := x.docs.Get(id)
+	doc, ok := x.docs.Get(paged.IDKey(id))
 	if !ok {
 		return
 	}
-	x.docs.Delete(id)
-	for f, n := range d.lengths {
-		if n >= 0 {
-			x.stats[f].docs--
-			x.stats[f].terms -= int64(n)
+	x.docs.Delete(paged.IDKey(id))
+	number := func() int {
+		n, at := paged.Uvarint(doc, 0)
+		doc = doc[at:]
+		return int(n)
+	}
+	for doc != "" {
+		f := number()
+		x.stats[f].docs--
+		x.stats[f].terms -= int64(number())
+		for range number() {
+			size := number()
+			x.postings.Delete(postingKey(f, doc[:size], id))
+			x.countTerm(f, doc[:size], -1)
+			doc = doc[size:]
 		}
 	}
-	for _, key := range d.keys {
-		x.postings.Delete(key)
-		term := key[:len(key)-9]
-		if n, _ := x.terms.Get(term); n > 1 {
-			x.terms.Set(term, n-1)
-		} else {
-			x.terms.Delete(term)
-		}
+}
+
+// docsWith gives the number of entities with a term.
+func (x *Index) docsWith(field int, term string) int64 {
+	value, ok := x.terms.Get(termKey(field, term))
+	if !ok {
+		return 0
+	}
+	n, _ := paged.Uvarint(value, 0)
+	return int64(n)
+}
+
+func (x *Index) countTerm(field int, term string, more int64) {
+	if n := x.docsWith(field, term) + more; n > 0 {
+		x.terms.Set(termKey(field, term), string(binary.AppendUvarint(make([]byte, 0, 10), uint64(n))))
+	} else {
+		x.terms.Delete(termKey(field, term))
 	}
 }
 
 // eachPosting calls f for the entities with a term in ascending order of ids.
-func (x *Index) eachPosting(field int, term string, f func(id uint64, positions []uint32)) {
+func (x *Index) eachPosting(field int, term string, f func(id uint64, p posting)) {
 	prefix := termKey(field, term) + "\x00"
-	x.postings.Ascend(prefix, func(key string, positions []uint32) bool {
-		if !strings.HasPrefix(key, prefix) {
-			return false
+	c := x.postings.Seek(prefix)
+	for c.Next() && c.HasPrefix(prefix) {
+		if c.KeyLen() == len(prefix)+8 {
+			f(c.Uint64(0), posting(c.Value()))
 		}
-		if len(key) == len(prefix)+8 {
-			f(binary.BigEndian.Uint64([]byte(key[len(prefix):])), positions)
-		}
-		return true
-	})
+	}
 }
 
 // eachTerm calls f for the terms of a field from one on, in order, until it gives false.
 func (x *Index) eachTerm(field int, from string, f func(term string, docs int64) bool) {
-	x.terms.Ascend(termKey(field, from), func(key string, n int64) bool {
-		return int(key[0])<<8|int(key[1]) == field && f(key[2:], n)
-	})
-}
-
-// length gives the number of terms in a field of an entity.
-func (x *Index) length(field int, id uint64) int32 {
-	if d, ok := x.docs.Get(id); ok {
-		return d.lengths[field]
+	c, prefix := x.terms.Seek(termKey(field, from)), termKey(field, "")
+	for c.Next() && c.HasPrefix(prefix) {
+		if n, _ := paged.Uvarint(c.Value(), 0); !f(c.Key()[len(prefix):], int64(n)) {
+			return
+		}
 	}
-	return 0
 }

@@ -95,13 +95,16 @@ func (s *searcher) solve(q query, boost float32) ([]match, error) {
 		return s.boolean(q, boost)
 	case everything:
 		var out []match
-		s.x.docs.Scan(func(id uint64, _ *document) bool { out = append(out, match{id, float64(boost)}); return true })
+		c := s.x.docs.Seek("")
+		for c.Next() {
+			out = append(out, match{c.Uint64(0), float64(boost)})
+		}
 		return out, nil
 	case terms:
 		words := s.analyzer.Terms(q.text)
 		return s.anyField(q.field, func(f int) (out []match) {
 			for _, w := range words {
-				n, _ := s.x.terms.Get(termKey(f, w.Text))
+				n := s.x.docsWith(f, w.Text)
 				out = union(out, s.term(f, w.Text, boost, n))
 			}
 			return out
@@ -170,8 +173,8 @@ func (s *searcher) term(field int, term string, boost float32, docs int64) []mat
 	}
 	sc := s.x.scorer(field, boost, idf(docs, s.x.stats[field].docs))
 	var out []match
-	s.x.eachPosting(field, term, func(id uint64, positions []uint32) {
-		out = append(out, match{id, float64(sc.score(float32(len(positions)), s.x.length(field, id)))})
+	s.x.eachPosting(field, term, func(id uint64, p posting) {
+		out = append(out, match{id, float64(sc.score(float32(p.frequency()), p.length()))})
 	})
 	return out
 }
@@ -181,20 +184,20 @@ func (s *searcher) phrase(field int, words []Term, slop int, boost float32) []ma
 	case 0:
 		return nil
 	case 1:
-		n, _ := s.x.terms.Get(termKey(field, words[0].Text))
+		n := s.x.docsWith(field, words[0].Text)
 		return s.term(field, words[0].Text, boost, n)
 	}
 	var sum float32
-	positions := make([]map[uint64][]uint32, len(words))
+	positions := make([]map[uint64]posting, len(words))
 	for i, w := range words {
-		n, _ := s.x.terms.Get(termKey(field, w.Text))
+		n := s.x.docsWith(field, w.Text)
 		if n == 0 {
 			return nil
 		}
 		sum += idf(n, s.x.stats[field].docs)
-		positions[i] = make(map[uint64][]uint32, n)
-		s.x.eachPosting(field, w.Text, func(id uint64, at []uint32) {
-			if i == 0 || positions[i-1][id] != nil {
+		positions[i] = make(map[uint64]posting, n)
+		s.x.eachPosting(field, w.Text, func(id uint64, at posting) {
+			if i == 0 || positions[i-1][id] != "" {
 				positions[i][id] = at
 			}
 		})
@@ -205,12 +208,12 @@ func (s *searcher) phrase(field int, words []Term, slop int, boost float32) []ma
 	for id := range positions[len(words)-1] {
 		for i, w := range words {
 			lists[i] = lists[i][:0]
-			for _, at := range positions[i][id] {
+			for at := range positions[i][id].positions {
 				lists[i] = append(lists[i], int64(at)-int64(w.Position))
 			}
 		}
 		if freq := phraseFrequency(lists, int64(slop)); freq > 0 {
-			out = append(out, match{id, float64(sc.score(freq, s.x.length(field, id)))})
+			out = append(out, match{id, float64(sc.score(freq, positions[0][id].length()))})
 		}
 	}
 	slices.SortFunc(out, func(a, b match) int { return compareIDs(a.id, b.id) })
@@ -347,7 +350,7 @@ func (s *searcher) constant(field int, from string, boost float32, fits func(ter
 	s.x.eachTerm(field, from, func(term string, _ int64) bool {
 		ok, more := fits(term)
 		if ok {
-			s.x.eachPosting(field, term, func(id uint64, _ []uint32) { ids[id] = struct{}{} })
+			s.x.eachPosting(field, term, func(id uint64, _ posting) { ids[id] = struct{}{} })
 		}
 		return more
 	})

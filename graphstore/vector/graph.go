@@ -1,10 +1,12 @@
 package vector
 
 import (
+	"encoding/binary"
 	"math"
 	"math/bits"
+	"slices"
 
-	"graticule/internal/snapmap"
+	"graticule/graphstore/internal/paged"
 )
 
 // Config shapes a graph. Zero values mean the usual ones.
@@ -26,45 +28,24 @@ func (c Config) withDefaults() Config {
 
 // Graph holds vectors of one length by id.
 type Graph struct {
-	cfg   Config
-	gen   *generation
-	pages []*page
-	n     int // nodes, dead ones included
-	dead  int
-	byID  *snapmap.Map[uint64, uint32]
-	entry uint32
-	top   int // level of entry, -1: empty
-}
-
-// A generation owns the pages and nodes it makes; others copy them first.
-type generation struct{ _ byte }
-
-const pageSize = 256
-
-type page struct {
-	gen   *generation
-	nodes [pageSize]*node
-}
-
-type node struct {
-	gen   *generation
-	id    uint64
-	vec   []float32 // prepared
-	links [][]uint32
-	dead  bool
+	cfg     Config
+	file    *paged.File
+	vectors paged.Table // by node: prepared
+	nodes   paged.Table
+	n       int // nodes, dead ones included
+	dead    int
+	byID    paged.Tree
+	entry   uint32
+	top     int // level of entry, -1: empty
 }
 
 // New makes an empty graph.
-func New(cfg Config) *Graph {
-	return &Graph{cfg: cfg.withDefaults(), gen: &generation{}, byID: &snapmap.Map[uint64, uint32]{}, top: -1}
-}
+func New(cfg Config) *Graph { return &Graph{cfg: cfg.withDefaults(), top: -1} }
 
 // Fork gives a copy to change.
 func (g *Graph) Fork() *Graph {
 	c := *g
-	c.gen = &generation{}
-	c.pages = append(make([]*page, 0, len(g.pages)+1), g.pages...)
-	c.byID = g.byID.Fork()
+	c.vectors, c.nodes, c.byID = g.vectors.Fork(), g.nodes.Fork(), g.byID.Fork()
 	return &c
 }
 
@@ -72,39 +53,7 @@ func (g *Graph) Fork() *Graph {
 func (g *Graph) Len() int { return g.byID.Len() }
 
 // Has tells whether there is a vector of the id.
-func (g *Graph) Has(id uint64) bool { _, ok := g.byID.Get(id); return ok }
-
-func (g *Graph) at(i uint32) *node { return g.pages[i/pageSize].nodes[i%pageSize] }
-
-// own gives a node for changing it.
-func (g *Graph) own(i uint32) *node {
-	n := g.at(i)
-	if n.gen == g.gen {
-		return n
-	}
-	c := *n
-	c.gen = g.gen
-	c.links = make([][]uint32, len(n.links))
-	for l := range n.links {
-		c.links[l] = append(make([]uint32, 0, cap(n.links[l])), n.links[l]...)
-	}
-	g.place(i, &c)
-	return &c
-}
-
-func (g *Graph) place(i uint32, n *node) {
-	for int(i/pageSize) >= len(g.pages) {
-		g.pages = append(g.pages, &page{gen: g.gen})
-	}
-	p := g.pages[i/pageSize]
-	if p.gen != g.gen {
-		c := *p
-		c.gen = g.gen
-		p = &c
-		g.pages[i/pageSize] = p
-	}
-	p.nodes[i%pageSize] = n
-}
+func (g *Graph) Has(id uint64) bool { _, ok := g.byID.Get(paged.IDKey(id)); return ok }
 
 // levelOf gives the highest level of an id: level l has about one in M^l.
 func (g *Graph) levelOf(id uint64) int {
@@ -123,28 +72,29 @@ func (g *Graph) Put(id uint64, v []float32) {
 }
 
 func (g *Graph) insert(id uint64, prepared []float32) {
-	n := &node{gen: g.gen, id: id, vec: prepared}
 	level := g.levelOf(id)
-	n.links = make([][]uint32, level+1)
 	i := uint32(g.n)
 	g.n++
-	g.place(i, n)
-	g.byID.Set(id, i)
+	g.vectors.Set(uint64(i), paged.FromWords(slices.Clone(prepared)))
+	g.set(i, newNode(id, level))
+	g.byID.Set(paged.IDKey(id), string(binary.AppendUvarint(nil, uint64(i))))
 	if g.top < 0 {
 		g.entry, g.top = i, level
 		return
 	}
-	at := candidate{g.entry, g.distance(n.vec, g.entry)}
+	at := candidate{g.entry, g.distance(prepared, g.entry)}
 	for l := g.top; l > level; l-- {
-		at = g.descend(n.vec, at, l)
+		at = g.descend(prepared, at, l)
 	}
 	near := []candidate{at}
 	for l := min(level, g.top); l >= 0; l-- {
-		near = g.searchLevel(n.vec, near, g.cfg.EfConstruction, l, nil)
+		near = g.searchLevel(prepared, near, g.cfg.EfConstruction, l, nil)
+		var links []uint32
 		for _, c := range g.spread(near, g.cfg.M) {
-			n.links[l] = append(n.links[l], c.node)
+			links = append(links, c.node)
 			g.link(c.node, candidate{i, c.distance}, l)
 		}
+		g.set(i, g.at(i).withLinks(l, links))
 	}
 	if level > g.top {
 		g.entry, g.top = i, level
@@ -153,24 +103,24 @@ func (g *Graph) insert(id uint64, prepared []float32) {
 
 // link adds a link from a node, dropping the least useful one when there are too many.
 func (g *Graph) link(from uint32, to candidate, level int) {
-	n := g.own(from)
-	n.links[level] = append(n.links[level], to.node)
+	n := g.at(from)
+	links := slices.Concat(n.links(level), []uint32{to.node})
 	most := g.cfg.M
 	if level == 0 {
 		most *= 2
 	}
-	if len(n.links[level]) <= most {
-		return
+	if len(links) > most {
+		all, v := make([]candidate, len(links)), g.vector(from)
+		for i, c := range links {
+			all[i] = candidate{c, g.distance(v, c)}
+		}
+		sortCandidates(all)
+		links = links[:0]
+		for _, c := range g.spread(all, most) {
+			links = append(links, c.node)
+		}
 	}
-	all := make([]candidate, len(n.links[level]))
-	for i, c := range n.links[level] {
-		all[i] = candidate{c, g.distance(n.vec, c)}
-	}
-	sortCandidates(all)
-	n.links[level] = n.links[level][:0]
-	for _, c := range g.spread(all, most) {
-		n.links[level] = append(n.links[level], c.node)
-	}
+	g.set(from, n.withLinks(level, links))
 }
 
 // spread picks up to m of the candidates, which come nearest first: those that
@@ -180,19 +130,20 @@ func (g *Graph) spread(all []candidate, m int) []candidate {
 		return all
 	}
 	var picked, others []candidate
+	vectors := make([][]float32, 0, 32) // of picked
 	for _, c := range all {
 		if len(picked) == m {
 			break
 		}
-		lone := true
-		for _, p := range picked {
-			if g.cfg.Similarity.distance(g.at(c.node).vec, g.at(p.node).vec) < c.distance {
+		lone, v := true, g.vector(c.node)
+		for _, p := range vectors {
+			if g.cfg.Similarity.distance(v, p) < c.distance {
 				lone = false
 				break
 			}
 		}
 		if lone {
-			picked = append(picked, c)
+			picked, vectors = append(picked, c), append(vectors, v)
 		} else {
 			others = append(others, c)
 		}
@@ -202,12 +153,12 @@ func (g *Graph) spread(all []candidate, m int) []candidate {
 
 // Remove takes the vector of an id out.
 func (g *Graph) Remove(id uint64) {
-	i, ok := g.byID.Get(id)
+	value, ok := g.byID.Get(paged.IDKey(id))
 	if !ok {
 		return
 	}
-	g.byID.Delete(id)
-	g.own(i).dead = true
+	g.byID.Delete(paged.IDKey(id))
+	g.set(nodeNumber(value), g.at(nodeNumber(value)).killed())
 	g.dead++
 	if g.dead > 64 && g.dead > g.Len() {
 		g.rebuild()
@@ -217,12 +168,13 @@ func (g *Graph) Remove(id uint64) {
 func (g *Graph) rebuild() {
 	old := *g
 	*g = *New(g.cfg)
-	old.byID.Scan(func(id uint64, i uint32) bool {
-		g.insert(id, old.at(i).vec)
-		return true
-	})
+	g.Place(old.file)
+	c := old.byID.Seek("")
+	for c.Next() {
+		g.insert(c.Uint64(0), old.vector(nodeNumber(c.Value())))
+	}
 }
 
 func (g *Graph) distance(v []float32, i uint32) float32 {
-	return g.cfg.Similarity.distance(v, g.at(i).vec)
+	return g.cfg.Similarity.distance(v, g.vector(i))
 }

@@ -23,7 +23,7 @@ func (g *Graph) Search(v []float32, k int, accept func(id uint64) bool) []Hit {
 	if g.top < 0 || k <= 0 {
 		return nil
 	}
-	takes := func(n *node) bool { return !n.dead && (accept == nil || accept(n.id)) }
+	takes := func(n node) bool { return !n.dead() && (accept == nil || accept(n.id())) }
 	v = g.cfg.Similarity.prepare(v)
 	if g.Len() <= exactMax {
 		return g.exact(v, k, takes)
@@ -42,7 +42,7 @@ func (g *Graph) Search(v []float32, k int, accept func(id uint64) bool) []Hit {
 	}
 }
 
-func (g *Graph) exact(v []float32, k int, takes func(*node) bool) []Hit {
+func (g *Graph) exact(v []float32, k int, takes func(node) bool) []Hit {
 	var best farthest
 	for i := range uint32(g.n) {
 		if !takes(g.at(i)) {
@@ -58,7 +58,7 @@ func (g *Graph) exact(v []float32, k int, takes func(*node) bool) []Hit {
 func (g *Graph) hits(found []candidate, k int) []Hit {
 	out := make([]Hit, len(found))
 	for i, c := range found {
-		out[i] = Hit{g.at(c.node).id, g.cfg.Similarity.score(c.distance)}
+		out[i] = Hit{g.at(c.node).id(), g.cfg.Similarity.score(c.distance)}
 	}
 	slices.SortStableFunc(out, func(a, b Hit) int { return cmp.Or(cmp.Compare(b.Score, a.Score), cmp.Compare(a.ID, b.ID)) })
 	return out[:min(k, len(out))]
@@ -80,7 +80,7 @@ func sortCandidates(cs []candidate) { slices.SortFunc(cs, compareCandidates) }
 func (g *Graph) descend(v []float32, at candidate, level int) candidate {
 	for moved := true; moved; {
 		moved = false
-		for _, i := range g.at(at.node).links[level] {
+		for _, i := range g.at(at.node).links(level) {
 			if d := g.distance(v, i); d < at.distance {
 				at, moved = candidate{i, d}, true
 			}
@@ -91,7 +91,7 @@ func (g *Graph) descend(v []float32, at candidate, level int) candidate {
 
 // searchLevel walks from some nodes to the ef nearest of a level, and gives
 // those that takes takes, nearest first.
-func (g *Graph) searchLevel(v []float32, from []candidate, ef, level int, takes func(*node) bool) []candidate {
+func (g *Graph) searchLevel(v []float32, from []candidate, ef, level int, takes func(node) bool) []candidate {
 	seen := make([]uint64, (g.n+63)/64)
 	var open nearest
 	var best, taken farthest
@@ -114,7 +114,7 @@ func (g *Graph) searchLevel(v []float32, from []candidate, ef, level int, takes 
 		if len(best) >= ef && c.distance > best[0].distance {
 			break
 		}
-		for _, i := range g.at(c.node).links[level] {
+		for _, i := range g.at(c.node).links(level) {
 			if seen[i/64]&(1<<(i%64)) == 0 {
 				visit(candidate{i, g.distance(v, i)})
 			}

@@ -1,0 +1,24 @@
+package graphstore
+
+import "graticule/graphstore/internal/paged"
+
+// PageCache limits the memory that the graphs and indexes of several stores take together.
+type PageCache struct{ cache *paged.Cache }
+
+// defaultPageCache is the size in bytes of the cache that a store gets without Config.PageCache.
+const defaultPageCache = 256 << 20
+
+// NewPageCache returns a cache of the given size. It takes memory only as pages are used.
+func NewPageCache(bytes int64) *PageCache { return &PageCache{paged.NewCache(max(bytes, 0))} }
+
+// PageCacheStats are the sizes of a cache, in bytes, and its counters.
+type PageCacheStats struct {
+	Limit, Used int64
+	FileBytes   int64 // of the page files of all open stores
+
+	Misses, Evictions       int64 // in pages
+	BytesRead, BytesWritten int64
+}
+
+// Stats returns the current figures.
+func (c *PageCache) Stats() PageCacheStats { return PageCacheStats(c.cache.Stats()) }

@@ -1,0 +1,250 @@
+package graphstore
+
+import (
+	"encoding/binary"
+	"math"
+	"slices"
+	"strings"
+
+	"graticule/graph"
+	"graticule/graphstore/internal/paged"
+)
+
+// A row is a node or relationship as pages hold it; "" is one that does not exist. It has the length of its head, the
+// head (labels, or type and ends), and then key, length and value of each property by ascending key. Heads and values
+// are encoded as in records. Rows are validated when they are made, so reading them cannot fail.
+type row string
+
+// rowTable holds the nodes or the relationships by id.
+type rowTable struct{ paged.Table }
+
+func (t *rowTable) get(id uint64) row { return row(t.Get(id)) }
+
+// next returns the first row at or after id.
+func (t *rowTable) next(id uint64) (uint64, row, bool) {
+	if id, ok := t.Next(id); ok {
+		return id, t.get(id), true
+	}
+	return 0, "", false
+}
+
+// nodeRow takes ascending labels and the properties of another row.
+func nodeRow(labels []graph.LabelID, props string) row {
+	return newRow(appendNodeHead(make([]byte, 0, 32), labels), props)
+}
+
+func relRow(t graph.TypeID, start, end graph.NodeID) row {
+	return newRow(appendRelHead(make([]byte, 0, 32), t, start, end), "")
+}
+
+func newRow(head []byte, props string) row {
+	return row(paged.String(append(appendBytes(make([]byte, 0, 1+len(head)+len(props)), head), props...)))
+}
+
+// props returns the encoded properties.
+func (r row) props() string {
+	if r == "" {
+		return ""
+	}
+	size, at := paged.Uvarint(string(r), 0)
+	return string(r[at+int(size):])
+}
+
+// labels appends the labels of a node.
+func (r row) labels(dst []graph.LabelID) []graph.LabelID {
+	if r == "" {
+		return dst
+	}
+	_, at := paged.Uvarint(string(r), 0)
+	n, at := paged.Uvarint(string(r), at)
+	for range n {
+		var l uint64
+		l, at = paged.Uvarint(string(r), at)
+		dst = append(dst, graph.LabelID(l))
+	}
+	return dst
+}
+
+// labelRoom is a buffer for the labels of most nodes.
+type labelRoom [8]graph.LabelID
+
+func (r row) hasLabel(l graph.LabelID) bool {
+	return slices.Contains(r.labels(new(labelRoom)[:0]), l)
+}
+
+// ends returns the type and ends of a relationship.
+func (r row) ends() graph.RelEnds {
+	if r == "" {
+		return graph.RelEnds{}
+	}
+	t, at := paged.Uvarint(string(r), 1) // three numbers are always shorter than 128 bytes
+	start, at := paged.Uvarint(string(r), at)
+	end, _ := paged.Uvarint(string(r), at)
+	return graph.RelEnds{Type: graph.TypeID(t), Start: graph.NodeID(start), End: graph.NodeID(end), Exists: true}
+}
+
+// find returns the bounds of a property and the start of its value; all three are equal where it would be inserted.
+func (r row) find(key graph.KeyID) (from, value, to int) {
+	from = len(r) - len(r.props())
+	for from < len(r) {
+		k, at := paged.Uvarint(string(r), from)
+		if k > uint64(key) {
+			break
+		}
+		size, at := paged.Uvarint(string(r), at)
+		if k == uint64(key) {
+			return from, at, at + int(size)
+		}
+		from = at + int(size)
+	}
+	return from, from, from
+}
+
+// encoded returns the encoded value of a property, or "".
+func (r row) encoded(key graph.KeyID) string {
+	_, value, to := r.find(key)
+	return string(r[value:to])
+}
+
+// prop returns a property for brief use: it may share the row's page. Tx.value makes those that callers keep.
+func (r row) prop(key graph.KeyID) graph.Value { return decodeValue(r.encoded(key)) }
+
+// properties yields the keys and encoded values.
+func (r row) properties(yield func(graph.KeyID, string) bool) {
+	for p := r.props(); p != ""; {
+		key, at := paged.Uvarint(p, 0)
+		size, at := paged.Uvarint(p, at)
+		if !yield(graph.KeyID(key), p[at:at+int(size)]) {
+			return
+		}
+		p = p[at+int(size):]
+	}
+}
+
+func (r row) propCount() (n int) {
+	for range r.properties {
+		n++
+	}
+	return n
+}
+
+// A rowWriter changes properties. Entities mostly get theirs one after another by ascending key, so it extends the
+// row it made last in place; bytes that a row already has never change.
+type rowWriter struct{ last, value []byte }
+
+// with returns r with a storable value for key; null removes it.
+func (w *rowWriter) with(r row, key graph.KeyID, v graph.Value) row {
+	from, _, to := r.find(key)
+	if v.IsNull() {
+		return row(paged.String(slices.Concat(paged.Bytes(string(r[:from])), paged.Bytes(string(r[to:])))))
+	}
+	w.value, _ = appendValue(w.value[:0], v)
+	if from != len(r) || len(w.last) != len(r) || &w.last[0] != &paged.Bytes(string(r))[0] {
+		const header = 6 // key and length, nearly always
+		w.last = append(make([]byte, 0, len(r)-(to-from)+header+len(w.value)), r[:from]...)
+	}
+	w.last = append(appendBytes(binary.AppendUvarint(w.last, uint64(key)), w.value), r[to:]...)
+	return row(paged.String(w.last))
+}
+
+// decodeValue decodes a value of a row; "" is null. Strings and byte arrays share s.
+func decodeValue(s string) graph.Value {
+	if s == "" {
+		return graph.Null
+	}
+	switch graph.Kind(s[0]) {
+	case graph.KindInt:
+		u, _ := paged.Uvarint(s, 1)
+		return graph.Int(int64(u>>1) ^ -int64(u&1))
+	case graph.KindFloat:
+		return decodeFloat(s)
+	case graph.KindBool:
+		return graph.Bool(s[1] == 1)
+	case graph.KindString:
+		_, at := paged.Uvarint(s, 1)
+		return graph.String(s[at:])
+	case graph.KindBytes:
+		_, at := paged.Uvarint(s, 1)
+		return graph.Bytes(paged.Bytes(s[at:]))
+	case graph.KindList:
+		return decodeList(s)
+	}
+	r := reader{b: paged.Bytes(s)}
+	v := r.value(0)
+	r.mustHaveRead()
+	return v
+}
+
+const floatSize = 9
+
+func decodeFloat(s string) graph.Value {
+	return graph.Float(math.Float64frombits(binary.BigEndian.Uint64(paged.Bytes(s[1:]))))
+}
+
+func decodeList(s string) graph.Value {
+	n, at := paged.Uvarint(s, 1)
+	values, i := make([]graph.Value, n), 0
+	for ; i < len(values) && graph.Kind(s[at]) == graph.KindFloat; i, at = i+1, at+floatSize {
+		values[i] = decodeFloat(s[at:])
+	}
+	r := reader{b: paged.Bytes(s[at:])}
+	for ; i < len(values); i++ {
+		values[i] = r.value(1)
+	}
+	r.mustHaveRead()
+	return graph.List(values)
+}
+
+// mustHaveRead keeps a value that another build has validated, with a time zone unknown here, from reading as null.
+func (r *reader) mustHaveRead() {
+	if r.err != nil {
+		panic(&paged.Fault{Err: r.err})
+	}
+}
+
+const (
+	sharedMin     = 8 << 10 // bytes from which a string is most of its page, and is never copied
+	rememberedMin = 64      // bytes from which a decoded list is remembered
+)
+
+// value decodes a property for the caller of a transaction, who may keep it for long.
+func (tx *Tx) value(s string) graph.Value {
+	if s == "" {
+		return graph.Null
+	}
+	switch graph.Kind(s[0]) {
+	case graph.KindString, graph.KindBytes:
+		if len(s) < sharedMin && tx.state.file.Evicting() {
+			s = strings.Clone(s)
+		}
+	case graph.KindList, graph.KindVector:
+		if len(s) >= rememberedMin {
+			if tx.lists == nil {
+				tx.lists = new(recentLists)
+			}
+			return tx.lists.decode(s)
+		}
+	}
+	return decodeValue(s)
+}
+
+// recentLists keeps a loop over n.list[i] from decoding the list for each element. The most recent comes first.
+type recentLists [8]struct {
+	encoded string
+	value   graph.Value
+}
+
+func (l *recentLists) decode(s string) graph.Value {
+	i := 0
+	for i < len(l)-1 && l[i].encoded != s {
+		i++
+	}
+	found := l[i]
+	if found.encoded != s {
+		found.value = decodeValue(s)
+	}
+	found.encoded = s // strings at the same address compare in constant time
+	copy(l[1:], l[:i])
+	l[0] = found
+	return found.value
+}
