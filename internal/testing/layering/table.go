@@ -43,6 +43,7 @@ var places = []place{
 	{"region", 2, 0},
 	{"catalog/privilege", 2, 0},
 	{"catalog", 2, 1},
+	{"catalog/export", 2, 2},
 
 	{"routing", 3, 0},
 	{"commit", 3, 0},
@@ -73,7 +74,9 @@ var places = []place{
 
 	{"cmd", 7, 0},
 	{"cmd/graticule", 7, 2}, // its commands stand in folders below
-	{"cmd/graticule/backup", 7, 0},
+	{"cmd/graticule/internal/httpclient", 7, 0},
+	{"cmd/graticule/backup", 7, 1},
+	{"cmd/graticule/health", 7, 1},
 	{"cmd/graticule/bench", 7, 0},
 	{"cmd/graticule/config", 7, 0},
 	{"cmd/graticule/csvimport", 7, 1},
@@ -108,6 +111,7 @@ var owners = map[string][]string{
 	"github.com/hashicorp/raft":        {"replication/consensus"},
 	"github.com/hashicorp/serf":        {"region"},
 	"github.com/hashicorp/memberlist":  {"region"},
+	"github.com/minio/minio-go":        {"internal/objectstore"},
 	"github.com/quic-go":               {"transport"},
 	"go.opentelemetry.io":              {"telemetry"},
 	"github.com/prometheus":            {"node"},

@@ -1,0 +1,130 @@
+package objectstore
+
+import (
+	"bytes"
+	"context"
+	"crypto/md5"
+	"encoding/base64"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/minio/minio-go/v7"
+)
+
+const (
+	// An upload has at most 10,000 parts and its size is unknown in advance. Parts start small, since one is held
+	// in memory, and double after every partsPerSize, which is enough for 8 TiB.
+	firstPartSize = 8 << 20
+	partsPerSize  = 1000
+
+	abortTimeout = 10 * time.Second
+)
+
+// bucket is a Folder in object storage.
+type bucket struct {
+	client       *minio.Core
+	scheme, name string
+	prefix       string // empty, or ends with a slash
+}
+
+func openBucket(ctx context.Context, scheme, name, prefix string, transport http.RoundTripper) (Folder, error) {
+	b := &bucket{scheme: scheme, name: name}
+	if prefix != "" {
+		b.prefix = prefix + "/"
+	}
+	var err error
+	if transport == nil {
+		if transport, err = minio.DefaultTransport(true); err != nil {
+			return nil, err
+		}
+	}
+	if scheme == "gs" {
+		b.client, err = googleClient(ctx, transport)
+	} else {
+		b.client, err = s3Client(transport)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return b, nil
+}
+
+func (b *bucket) Locate(name string) string {
+	return (&url.URL{Scheme: b.scheme, Host: b.name, Path: "/" + b.prefix + name}).String()
+}
+
+// Put drives the multipart upload itself. The client's own PutObject takes io.ErrUnexpectedEOF from r for the end
+// of the file, and would publish a download that was cut off.
+func (b *bucket) Put(ctx context.Context, name string, r io.Reader) error {
+	key := b.prefix + name
+	upload, err := b.client.NewMultipartUpload(ctx, b.name, key, minio.PutObjectOptions{})
+	if err != nil {
+		return fmt.Errorf("write %s: %w", b.Locate(name), err)
+	}
+	parts, err := b.putParts(ctx, key, upload, r)
+	if err == nil {
+		_, err = b.client.CompleteMultipartUpload(ctx, b.name, key, upload, parts, minio.PutObjectOptions{})
+	}
+	if err != nil {
+		cleanup, cancel := context.WithTimeout(context.WithoutCancel(ctx), abortTimeout)
+		defer cancel()
+		_ = b.client.AbortMultipartUpload(cleanup, b.name, key, upload) // leftover parts are invisible to readers
+		return fmt.Errorf("write %s: %w", b.Locate(name), err)
+	}
+	return nil
+}
+
+func (b *bucket) putParts(ctx context.Context, key, upload string, r io.Reader) ([]minio.CompletePart, error) {
+	var parts []minio.CompletePart
+	var buf bytes.Buffer
+	for {
+		buf.Reset()
+		size := int64(firstPartSize) << (len(parts) / partsPerSize)
+		n, err := buf.ReadFrom(io.LimitReader(r, size))
+		if err != nil || n == 0 && len(parts) > 0 {
+			return parts, err
+		}
+		sum := md5.Sum(buf.Bytes()) // the one checksum that every compatible server verifies
+		part, err := b.client.PutObjectPart(ctx, b.name, key, upload, len(parts)+1, bytes.NewReader(buf.Bytes()), n,
+			minio.PutObjectPartOptions{Md5Base64: base64.StdEncoding.EncodeToString(sum[:]), DisableContentSha256: true})
+		if err != nil {
+			return nil, err
+		}
+		parts = append(parts, minio.CompletePart{PartNumber: part.PartNumber, ETag: part.ETag})
+		if n < size {
+			return parts, nil
+		}
+	}
+}
+
+func (b *bucket) Get(ctx context.Context, name string) (io.ReadCloser, error) {
+	r, _, _, err := b.client.GetObject(ctx, b.name, b.prefix+name, minio.GetObjectOptions{})
+	if err != nil {
+		return nil, fmt.Errorf("read %s: %w", b.Locate(name), err)
+	}
+	return r, nil
+}
+
+func (b *bucket) List(ctx context.Context) ([]string, error) {
+	var names []string
+	for object := range b.client.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: b.prefix}) {
+		if object.Err != nil {
+			return nil, fmt.Errorf("list %s: %w", b.Locate(""), object.Err)
+		}
+		if name := strings.TrimPrefix(object.Key, b.prefix); name != "" && !strings.Contains(name, "/") {
+			names = append(names, name)
+		}
+	}
+	return names, ctx.Err() // a cancelled listing just ends
+}
+
+func (b *bucket) Delete(ctx context.Context, name string) error {
+	if err := b.client.RemoveObject(ctx, b.name, b.prefix+name, minio.RemoveObjectOptions{}); err != nil {
+		return fmt.Errorf("delete %s: %w", b.Locate(name), err)
+	}
+	return nil
+}

@@ -1,0 +1,81 @@
+package objectstore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"strings"
+)
+
+// Folder is a directory, or a prefix in a bucket. Names contain no slash.
+type Folder interface {
+	// Put stores everything r yields. The file appears only if r ends with io.EOF.
+	Put(ctx context.Context, name string, r io.Reader) error
+	// Get opens a file for reading.
+	Get(ctx context.Context, name string) (io.ReadCloser, error)
+	// List returns the names of the files directly in the folder.
+	List(ctx context.Context) ([]string, error)
+	// Delete removes a file.
+	Delete(ctx context.Context, name string) error
+	// Locate returns the path or URI of a file, in the form that Open accepts.
+	Locate(name string) string
+}
+
+// IsURI reports whether location is a URI rather than a local path.
+func IsURI(location string) bool { return strings.Contains(location, "://") }
+
+// OpenFolder opens a local path, s3://bucket/prefix or gs://bucket/prefix.
+func OpenFolder(ctx context.Context, location string) (Folder, error) {
+	if !IsURI(location) {
+		return directory(location), nil
+	}
+	u, err := parse(location)
+	if err != nil {
+		return nil, err
+	}
+	return openBucket(ctx, u.Scheme, u.Host, strings.Trim(u.Path, "/"), nil)
+}
+
+// Open opens one file by its local path, or as s3://bucket/key or gs://bucket/key.
+func Open(ctx context.Context, location string) (io.ReadCloser, error) {
+	if !IsURI(location) {
+		return directory("").Get(ctx, location)
+	}
+	return OpenObject(ctx, location, nil)
+}
+
+// OpenObject opens s3://bucket/key or gs://bucket/key through transport, or through a default one if that is nil.
+func OpenObject(ctx context.Context, location string, transport http.RoundTripper) (io.ReadCloser, error) {
+	u, err := parse(location)
+	if err != nil {
+		return nil, err
+	}
+	if u.Path == "" || strings.HasSuffix(u.Path, "/") {
+		return nil, fmt.Errorf("%s names a folder, not a file", location)
+	}
+	b, err := openBucket(ctx, u.Scheme, u.Host, "", transport)
+	if err != nil {
+		return nil, err
+	}
+	return b.Get(ctx, strings.TrimPrefix(u.Path, "/"))
+}
+
+// parse never repeats the URI in an error, since a rejected one may hold credentials.
+func parse(location string) (*url.URL, error) {
+	u, err := url.Parse(location)
+	switch {
+	case err != nil:
+		return nil, errors.New("malformed URI: expected s3://bucket/path or gs://bucket/path")
+	case u.Scheme != "s3" && u.Scheme != "gs":
+		return nil, fmt.Errorf("unsupported scheme %q: expected a local path, s3:// or gs://", u.Scheme)
+	case u.Host == "":
+		return nil, errors.New("the URI names no bucket")
+	case u.User != nil || u.Port() != "" || u.RawQuery != "" || u.Fragment != "":
+		return nil, errors.New("the URI may hold only a bucket and a path: " +
+			"the endpoint and credentials come from the environment")
+	}
+	return u, nil
+}
