@@ -37,6 +37,8 @@ var httpAccessRules = map[string]struct {
 		"GET /db/safe/cluster/status",
 	}},
 	"GET /db/{database}/backup": {"neo4j operator", false, []string{"GET /db/vault/backup", "GET /db/SAFE/backup"}},
+	"GET /db/system/backup":     {"neo4j restricted", false, []string{"GET /db/system/backup"}},
+	"POST /db/system/restore":   {"neo4j restricted", false, []string{"POST /db/system/restore"}},
 	"/db/{database}/query/v2":   {dataReaders, false, []string{"POST /db/vault/query/v2"}},
 	"/db/{database}/query/v2/":  {dataReaders, false, []string{"POST /db/vault/query/v2/tx"}},
 	"/db/{database}/tx":         {dataReaders, false, []string{"POST /db/vault/tx"}},
@@ -50,6 +52,9 @@ func (c *cluster) requestAs(caller, host, request string) (int, string) {
 	body := `{"statement": "RETURN 1 AS served"}`
 	if !strings.Contains(path, "/query/") {
 		body = `{"statements": [` + body + `]}`
+	}
+	if path == "/db/system/restore" {
+		body = `{"version": 1}`
 	}
 	if method != http.MethodPost {
 		body = ""

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -77,6 +78,12 @@ func TestADatabaseBeginsWithABackup(t *testing.T) {
 }
 
 func TestWhatIsNoBackupMakesNoDatabase(t *testing.T) {
+	storage := httptest.NewServer(http.NotFoundHandler())
+	defer storage.Close()
+	t.Setenv("AWS_ENDPOINT_URL_S3", storage.URL)
+	t.Setenv("AWS_ACCESS_KEY_ID", "dummy")
+	t.Setenv("AWS_SECRET_ACCESS_KEY", "dummy")
+	t.Setenv("AWS_EC2_METADATA_DISABLED", "true")
 	c := startCluster(t, "here")
 	d := c.driver("bolt", c.members[0])
 	in := neo4j.SessionConfig{DatabaseName: "system"}

@@ -88,6 +88,22 @@ func read(r io.Reader, unpack func(files io.Reader) error) (m Meta, err error) {
 	buffered := bufio.NewReaderSize(r, 256<<10)
 	sum := sha256.New()
 	in := io.TeeReader(buffered, sum)
+	if m, err = ReadMeta(in); err != nil {
+		return m, err
+	}
+	if err := unpack(in); err != nil {
+		return m, errors.Join(ErrNoBackup, err)
+	}
+	want := sum.Sum(nil)
+	got, err := io.ReadAll(buffered)
+	if err != nil || !bytes.Equal(got, want) {
+		return m, ErrNoBackup
+	}
+	return m, nil
+}
+
+// ReadMeta reads only the header of a backup. It does not verify the checksum.
+func ReadMeta(in io.Reader) (m Meta, err error) {
 	var head [len(magic) + 1 + 4]byte
 	if _, err := io.ReadFull(in, head[:]); err != nil || string(head[:len(magic)]) != magic {
 		if neo4jArchive(head[:]) {
@@ -107,14 +123,6 @@ func read(r io.Reader, unpack func(files io.Reader) error) (m Meta, err error) {
 		return m, ErrNoBackup
 	}
 	if err := json.Unmarshal(text, &m); err != nil {
-		return m, ErrNoBackup
-	}
-	if err := unpack(in); err != nil {
-		return m, errors.Join(ErrNoBackup, err)
-	}
-	want := sum.Sum(nil)
-	got, err := io.ReadAll(buffered)
-	if err != nil || !bytes.Equal(got, want) {
 		return m, ErrNoBackup
 	}
 	return m, nil

@@ -36,6 +36,8 @@ func (n *Server) Routes() []httpRoute {
 		{"GET /dbms/cluster/status", n.statusReaders(anyUser), n.allCopies}, // filtered by database
 		{"GET /metrics", n.users(anyUser), n.MetricsHandler().ServeHTTP},    // filtered by database
 		{"GET /db/{database}/backup", n.users(mayBackUp), n.serveBackup},
+		{"GET /db/system/backup", n.users(mayBackUpSystem), n.serveSystemBackup},
+		{"POST /db/system/restore", n.users(mayRestoreSystem), n.restoreSystem},
 		{"GET /traces", n.users(mayReadTraces), n.listTraces},
 		{"GET /traces/{id}", n.users(mayReadTraces), n.showTrace},
 		{"/db/{database}/query/v2", n.perStatement, n.Query.ServeHTTP},

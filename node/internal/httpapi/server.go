@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 
+	"graticule/catalog"
 	"graticule/node/internal/auth"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
@@ -42,6 +43,8 @@ type Auth interface {
 
 // System is the part of system.Database that this package calls.
 type System interface {
+	CatchUp(ctx context.Context)
+	Change(ctx context.Context, c catalog.Command) error
 	Group() *consensus.Group
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"graticule/catalog"
 	"graticule/graphstore"
+	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
 	"graticule/node/internal/seedsource"
 	"graticule/replication/backup"
@@ -135,7 +136,10 @@ func readSeed(ctx context.Context, from seedsource.Opener, uri, dir string) erro
 	defer r.Close()
 	stop := context.AfterFunc(ctx, func() { r.Close() })
 	defer stop()
-	_, err = backup.Read(r, dir)
+	m, err := backup.Read(r, dir)
+	if err == nil && m.Database == local.SystemGroup {
+		return errors.New("it is a backup of users and roles, which `graticule restore` reads")
+	}
 	return err
 }
 
@@ -149,8 +153,10 @@ func openSeed(ctx context.Context, from seedsource.Opener, uri string) (io.ReadC
 		return from.File(u.Path)
 	case "http", "https":
 		return from.HTTP(ctx, u)
+	case "s3", "gs":
+		return from.Object(ctx, uri)
 	}
-	return nil, fmt.Errorf("a seed is read from file:///path, http:// or https://, not from '%s:'", u.Scheme)
+	return nil, fmt.Errorf("a seed is read from file:///path, http://, https://, s3:// or gs://, not from '%s:'", u.Scheme)
 }
 
 // foundSeeded founds the group of a member with the seed that was fetched for it.

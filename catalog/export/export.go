@@ -1,0 +1,142 @@
+package export
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+
+	"graticule/catalog"
+	"graticule/catalog/privilege"
+)
+
+const (
+	// FileName is the name of the only file in a backup of the system database.
+	FileName = "system.json"
+	// MaxSize limits an encoded export, which is restored as one log entry.
+	MaxSize = 8 << 20
+
+	version = 1
+)
+
+// System is what rebuilding a cluster needs besides the backups of its databases.
+type System struct {
+	Version    int                `json:"version"`
+	Default    string             `json:"default"`
+	Allocation catalog.Allocation `json:"allocation"`
+	Databases  []Database         `json:"databases"`
+	Aliases    []*catalog.Alias   `json:"aliases"`
+	Roles      []*catalog.Role    `json:"roles"`
+	Users      []*catalog.User    `json:"users"`
+}
+
+// Database is the definition of a database.
+type Database struct {
+	Name        string `json:"name"`
+	Primaries   int    `json:"primaries"`
+	Secondaries int    `json:"secondaries"`
+	Language    int    `json:"language,omitempty"`
+	ReadOnly    bool   `json:"readOnly,omitempty"`
+	Offline     bool   `json:"offline,omitempty"`
+}
+
+// Of exports a state, with every list sorted by name.
+func Of(s *catalog.State) *System {
+	out := &System{
+		Version: version, Default: s.Default, Allocation: s.Allocation,
+		Aliases: sorted(s.Aliases), Roles: sorted(s.Roles), Users: sorted(s.Users),
+	}
+	for _, d := range s.Sorted() {
+		out.Databases = append(out.Databases, Database{
+			Name: d.Name, Primaries: d.Primaries, Secondaries: d.Secondaries,
+			Language: d.Language, ReadOnly: d.ReadOnly, Offline: d.Offline,
+		})
+	}
+	return out
+}
+
+func sorted[V any](byName map[string]V) []V {
+	out := make([]V, 0, len(byName))
+	for _, name := range slices.Sorted(maps.Keys(byName)) {
+		out = append(out, byName[name])
+	}
+	return out
+}
+
+// Encode returns the content of FileName. It refuses an export that could not be restored.
+func (e *System) Encode() ([]byte, error) {
+	data, err := json.Marshal(e)
+	if len(data) > MaxSize {
+		return nil, fmt.Errorf("users, roles and aliases take %d bytes; a backup holds at most %d", len(data), MaxSize)
+	}
+	return data, err
+}
+
+// passwordHash matches the catalog's hashes, and bounds the memory and time that verifying one can take.
+var passwordHash = regexp.MustCompile(
+	`^([01],[[:xdigit:]]+)?\$argon2id\$v=19\$m=[1-9]\d{0,4},t=[1-9],p=[1-9]\$[\w+/]{11,88}\$[\w+/]{22,88}$`)
+
+// Decode parses and validates the content of FileName.
+func Decode(data []byte) (*System, error) {
+	var e System
+	if err := json.Unmarshal(data, &e); err != nil {
+		return nil, fmt.Errorf("read %s: %w", FileName, err)
+	}
+	if e.Version != version {
+		return nil, fmt.Errorf("%s has version %d; this release reads version %d", FileName, e.Version, version)
+	}
+	if slices.Contains(e.Users, nil) || slices.Contains(e.Roles, nil) || slices.Contains(e.Aliases, nil) {
+		return nil, fmt.Errorf("%s has a null entry", FileName)
+	}
+	roles := map[string]bool{}
+	for _, r := range e.Roles {
+		roles[r.Name] = true
+	}
+	for _, u := range e.Users {
+		if u.Name == "" || !passwordHash.MatchString(u.Hash) {
+			return nil, fmt.Errorf("user %q needs a name and a valid password hash", u.Name)
+		}
+		for _, r := range u.Roles {
+			if !roles[r] {
+				return nil, fmt.Errorf("user %q has the unknown role %q", u.Name, r)
+			}
+		}
+	}
+	return &e, nil
+}
+
+// Restore returns the command that adds the users, roles, aliases and defaults to a cluster in state s, replacing
+// those of the same name. Whatever refers to a database that s lacks is left out and described in skipped.
+func (e *System) Restore(s *catalog.State) (c catalog.Command, skipped []string, err error) {
+	users := maps.Clone(s.Users)
+	for _, u := range e.Users {
+		users[u.Name] = u
+	}
+	if !slices.ContainsFunc(sorted(users), isActiveAdmin) {
+		return c, nil, errors.New("the restore would leave no active user with the role admin")
+	}
+	first := catalog.Command{PutRoles: e.Roles, PutUsers: e.Users, Allocation: &e.Allocation}
+	if s.Database(e.Default) != nil {
+		first.SetDefault = e.Default
+	} else {
+		skipped = append(skipped, fmt.Sprintf("default database: %s does not exist", e.Default))
+	}
+	c.All = append(c.All, first)
+	for _, a := range e.Aliases {
+		switch {
+		case s.Database(a.Target) == nil:
+			skipped = append(skipped, fmt.Sprintf("alias %s: database %s does not exist", a.Name, a.Target))
+		case s.Database(a.Name) != nil:
+			skipped = append(skipped, fmt.Sprintf("alias %s: a database has that name", a.Name))
+		default:
+			c.All = append(c.All, catalog.Command{PutAlias: a})
+		}
+	}
+	return c, skipped, nil
+}
+
+func isActiveAdmin(u *catalog.User) bool {
+	return !u.Suspended && slices.Contains(u.Roles, privilege.Admin)
+}
