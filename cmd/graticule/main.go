@@ -16,6 +16,7 @@ import (
 	"graticule/cmd/graticule/config"
 	"graticule/cmd/graticule/csvimport"
 	"graticule/cmd/graticule/demo"
+	"graticule/cmd/graticule/health"
 	"graticule/cmd/graticule/migrate"
 	"graticule/cmd/graticule/server"
 	"graticule/cmd/graticule/shell"
@@ -51,5 +52,6 @@ func command(called string) *cobra.Command {
 	}
 	root.AddCommand(server.Command(), backup.Command(), bench.Command(), demo.Command(), config.Command(), csvimport.Command(), shell.Command(), versionCommand())
 	root.AddCommand(csvimport.DatabaseCommand(), migrate.Command())
+	root.AddCommand(backup.RestoreCommand(), health.Command())
 	return root
 }

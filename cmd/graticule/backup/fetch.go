@@ -1,0 +1,146 @@
+package backup
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"graticule/catalog/export"
+	"graticule/cmd/graticule/internal/httpclient"
+	"graticule/internal/objectstore"
+	"graticule/replication/backup"
+)
+
+const systemDatabase = "system"
+
+// run backs up each database. One that fails does not keep the others from being backed up.
+func (o *options) run(cmd *cobra.Command, databases []string) error {
+	server, err := o.login.Client(o.from)
+	if err != nil {
+		return err
+	}
+	folder, err := objectstore.OpenFolder(cmd.Context(), o.to)
+	if err != nil {
+		return err
+	}
+	if o.all {
+		if databases, err = o.allDatabases(cmd, server); err != nil {
+			return fmt.Errorf("list databases: %w", err)
+		}
+	}
+	var failures []error
+	for _, database := range databases {
+		if err := o.backUp(cmd, server, folder, database); err != nil {
+			failures = append(failures, fmt.Errorf("back up %s: %w", database, err))
+		}
+	}
+	return errors.Join(failures...)
+}
+
+// allDatabases reads the names from a backup of system. SHOW DATABASES would silently leave out those that the
+// user may back up but not access.
+func (o *options) allDatabases(cmd *cobra.Command, server *httpclient.Client) ([]string, error) {
+	system, err := readSystem(o.download(cmd.Context(), server, systemDatabase))
+	if err != nil {
+		return nil, err
+	}
+	names := []string{systemDatabase}
+	for _, d := range system.Databases {
+		if d.Offline {
+			cmd.PrintErrf("%s: skipped, because it is stopped\n", d.Name)
+		} else {
+			names = append(names, d.Name)
+		}
+	}
+	return names, nil
+}
+
+// readSystem decodes and closes the result of opening a backup of system.
+func readSystem(r io.ReadCloser, err error) (*export.System, error) {
+	if err != nil {
+		return nil, err
+	}
+	content, err := backup.ReadDocument(r, export.FileName, export.MaxSize)
+	if err = errors.Join(err, r.Close()); err != nil {
+		return nil, err
+	}
+	return export.Decode(content)
+}
+
+func (o *options) backUp(cmd *cobra.Command, server *httpclient.Client, folder objectstore.Folder, database string) error {
+	ctx := cmd.Context()
+	body, err := o.download(ctx, server, database)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = body.Close() }()
+
+	// The file is named after the database in the header, since the name asked for may be an alias.
+	var header bytes.Buffer
+	meta, err := backup.ReadMeta(io.TeeReader(body, &header))
+	if err != nil {
+		return err
+	}
+	name := meta.FileName(time.Now())
+	written, ok := parseName(name)
+	if !ok {
+		return fmt.Errorf("the backup names an invalid database, %q", meta.Database)
+	}
+	source := withProgress(io.MultiReader(&header, body), cmd.ErrOrStderr(), database, o.progress)
+	if err := putVerified(ctx, folder, name, source); err != nil {
+		return err
+	}
+	tell(cmd.OutOrStdout(), folder.Locate(name), meta)
+	return o.retention.apply(ctx, folder, written, cmd.ErrOrStderr())
+}
+
+// putVerified withholds the end of the file until its checksum has matched, so a damaged backup never appears.
+func putVerified(ctx context.Context, folder objectstore.Folder, name string, source io.Reader) error {
+	r, w := io.Pipe()
+	stored := make(chan error)
+	go func() {
+		err := folder.Put(ctx, name, r)
+		r.CloseWithError(err)
+		stored <- err
+	}()
+	_, err := backup.Check(io.TeeReader(source, w))
+	w.CloseWithError(err)
+	return <-stored
+}
+
+// download asks the given server, and if that has no replica, the servers that do.
+func (o *options) download(ctx context.Context, server *httpclient.Client, database string) (io.ReadCloser, error) {
+	target := "db/" + url.PathEscape(database) + "/backup"
+	if o.stale {
+		target += "?stale=true"
+	}
+	body, err := server.Do(ctx, http.MethodGet, target, nil)
+	var refusal *httpclient.StatusError
+	if !errors.As(err, &refusal) || refusal.Code != http.StatusMisdirectedRequest {
+		return body, err
+	}
+	hosts, lookup := server.System(ctx,
+		"SHOW SERVERS YIELD httpAddress, httpsAddress, hosting, modeConstraint WHERE $name IN hosting "+
+			"RETURN httpAddress, httpsAddress ORDER BY modeConstraint <> 'SECONDARY'",
+		map[string]any{"name": strings.ToLower(database)})
+	failures := []error{err, lookup}
+	for _, host := range hosts {
+		address := host.Text("httpAddress")
+		if server.Secure() {
+			address = host.Text("httpsAddress")
+		}
+		if body, err = server.At(address).Do(ctx, http.MethodGet, target, nil); err == nil {
+			return body, nil
+		}
+		failures = append(failures, err)
+	}
+	return nil, errors.Join(failures...)
+}
