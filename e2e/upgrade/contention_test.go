@@ -42,9 +42,10 @@ func BenchmarkContention(b *testing.B) {
 						defer insertSteadily(b, leader)()
 					}
 					began := time.Now()
+					text := bulk.text + " // " + began.String() // never taken for the retry of an earlier run
 					if !bulk.managed {
-						mustQuery(b, at.driver, "neo4j", bulk.text)
-					} else if _, err := neo4j.ExecuteQuery(b.Context(), at.driver, bulk.text, nil, neo4j.EagerResultTransformer); err != nil {
+						mustQuery(b, at.driver, "neo4j", text)
+					} else if _, err := neo4j.ExecuteQuery(b.Context(), at.driver, text, nil, neo4j.EagerResultTransformer); err != nil {
 						b.Fatal(err)
 					}
 					return time.Since(began)

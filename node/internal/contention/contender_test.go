@@ -65,24 +65,30 @@ func TestAnIdleHolderLosesItsReservation(t *testing.T) {
 	})
 }
 
-func TestRetriesAreRecognisedOnce(t *testing.T) {
+func TestRetriesAreRecognised(t *testing.T) {
 	id := func(user, connection string, params uint64) Identity {
 		return Identity{User: user, Text: "q", Connection: connection, Params: func() uint64 { return params }}
 	}
 	for name, tc := range map[string]struct {
 		retry Identity
-		want  bool
+		want  [3]bool // at once, again, and after sharedFor
 	}{
-		"same parameters": {id("ann", "b", 1), true},
-		"same connection": {id("ann", "a", 2), true},
-		"neither":         {id("ann", "b", 2), false},
-		"another user":    {id("bob", "a", 1), false},
+		"same parameters": {id("ann", "b", 1), [3]bool{true, true, false}},
+		"same connection": {id("ann", "a", 2), [3]bool{true, false, false}},
+		"neither":         {retry: id("ann", "b", 2)},
+		"another user":    {retry: id("bob", "a", 1)},
 	} {
-		var r Retries
-		r.Remember(id("ann", "a", 1), &Contender{losses: 1})
-		_, first := r.Recall(tc.retry)
-		if _, second := r.Recall(tc.retry); first != tc.want || second {
-			t.Errorf("%s: recalled %v, then %v", name, first, second)
-		}
+		synctest.Test(t, func(t *testing.T) {
+			var r Retries
+			r.Remember(id("ann", "a", 1), &Contender{losses: 1})
+			var got [3]bool
+			for i := range got {
+				_, got[i] = r.Recall(tc.retry)
+				time.Sleep(sharedFor - time.Second)
+			}
+			if got != tc.want {
+				t.Errorf("%s: recalled %v, want %v", name, got, tc.want)
+			}
+		})
 	}
 }

@@ -10,6 +10,10 @@ const (
 	retryTTL       = time.Minute // above the longest pause of a driver between two attempts
 	retriesMax     = 1024
 	retryHashesMax = 4 << 20 // 32 MiB
+
+	// sharedFor is how long after a failure every identical transaction counts as its retry. Otherwise a busy client
+	// with the same statement would use up the entry while the loser's driver pauses.
+	sharedFor = 5 * time.Second
 )
 
 // Identity is what a transaction and its retry have in common. Bolt does not mark retries, so matching is a guess; a
@@ -31,6 +35,7 @@ type failed struct {
 	params                 uint64
 	contender              Contender
 	at                     time.Time
+	recalled               bool
 }
 
 // Remember releases c and keeps its history for the retry. A contender that never lost is not kept.
@@ -53,31 +58,38 @@ func (r *Retries) Remember(id Identity, c *Contender) {
 	}
 }
 
-// Recall takes out the history of the failed transaction that id most likely retries: one with the same statement and
+// Recall returns the history of the failed transaction that id most likely retries: one with the same statement and
 // parameters, or else, since parameters may be made anew for each attempt, one of the same connection or a bulk one.
+// The zero Identity takes out the newest history that was remembered under it.
 func (r *Retries) Recall(id Identity) (Contender, bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for len(r.failed) > 0 && time.Since(r.failed[0].at) > retryTTL {
-		r.failed = slices.Delete(r.failed, 0, 1)
-	}
 	if len(r.failed) == 0 {
 		return Contender{}, false
 	}
+	now := time.Now()
+	r.failed = slices.DeleteFunc(r.failed, func(f *failed) bool { return f.expired(now) })
 	params := sync.OnceValue(id.hash)
-	for _, matches := range []func(*failed) bool{
-		func(f *failed) bool { return f.connection == id.Connection && f.params == params() },
-		func(f *failed) bool { return f.params == params() },
-		func(f *failed) bool { return f.connection == id.Connection || f.contender.Bulk() },
-	} {
-		for i, f := range r.failed {
-			if f.user == id.User && f.text == id.Text && matches(f) {
-				r.failed = slices.Delete(r.failed, i, i+1)
-				return f.contender, true
+	for _, exact := range []bool{true, false} {
+		for i, f := range slices.Backward(r.failed) {
+			if f.user != id.User || f.text != id.Text {
+				continue
 			}
+			if exact && f.params != params() || !exact && (f.recalled || f.connection != id.Connection && !f.contender.Bulk()) {
+				continue
+			}
+			if f.recalled = true; id.Text == "" {
+				r.failed = slices.Delete(r.failed, i, i+1)
+			}
+			return f.contender, true
 		}
 	}
 	return Contender{}, false
+}
+
+func (f *failed) expired(now time.Time) bool {
+	age := now.Sub(f.at)
+	return age > retryTTL || f.recalled && age > sharedFor
 }
 
 func (id Identity) hash() uint64 {
