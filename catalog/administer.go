@@ -8,7 +8,7 @@ import (
 
 // administers tells whether the command has any field below the line, except Basis.
 func (c *Command) administers() bool {
-	return len(c.SetupRoles)+len(c.PutRoles)+len(c.PutUsers)+len(c.DropAliases)+len(c.Place)+len(c.ChangeServers) > 0 ||
+	return len(c.SetupRoles)+len(c.PutRoles)+len(c.PutUsers)+len(c.DropAliases)+len(c.Place)+len(c.ChangeServers)+len(c.Events) > 0 ||
 		c.DropRole != "" || c.RenameRole != nil || c.PutAlias != nil || c.DropServer != "" || c.SetDefault != "" || c.Allocation != nil || c.AutoEnable != nil
 }
 
@@ -49,7 +49,8 @@ func (s *State) administer(c *Command) {
 			if d.ID == p.Database {
 				moved := *d
 				moved.Voters, moved.Readers = p.Voters, p.Readers
-				moved.Founders = nil // a server that comes back must not found the group again
+				moved.Founders = nil  // a server that comes back must not found the group again
+				moved.Displaced = nil // what an operator places is where it belongs
 				s.Databases[key] = &moved
 			}
 		}
@@ -59,6 +60,7 @@ func (s *State) administer(c *Command) {
 			s.Servers[ch.ID] = srv.changed(ch)
 		}
 	}
+	s.record(c.Events)
 	if c.DropServer != "" {
 		delete(s.Servers, c.DropServer)
 		s.DroppedServers = append(s.DroppedServers, c.DropServer)

@@ -19,6 +19,7 @@ func (e *TopologyError) Error() string {
 // Allocate chooses servers for a topology: copies that stand already stay,
 // regions with fewer copies of the database come first, then servers with fewer
 // copies in all. No copy goes to a server in avoid, where copies may stay. Pure and deterministic.
+// The result satisfies the policy of d, or the error is a *PolicyError.
 func (s *State) Allocate(d *Database, primaries, secondaries int, avoid ...string) (voters, readers []string, err error) {
 	a := allocation{s: s, d: d, avoid: avoid, load: s.load(), used: map[string]bool{}}
 	if voters, err = a.pick("primaries", primaries, d.Voters, "SECONDARY"); err != nil {
@@ -50,22 +51,20 @@ type allocation struct {
 
 // takes tells whether a new copy of the role may go to a server.
 func (a *allocation) takes(srv *Server, forbidden string) bool {
-	return srv.State == "Enabled" && srv.Mode != forbidden && !a.used[srv.ID] && srv.MayHold(a.d.Name) && !slices.Contains(a.avoid, srv.ID)
+	return srv.State == "Enabled" && srv.Mode != forbidden && !a.used[srv.ID] && srv.MayHold(a.d.Name) && a.d.Policy.Allows(srv.Region) && !slices.Contains(a.avoid, srv.ID)
 }
 
 // stays tells whether a copy that stands on a server may stay there.
 func (a *allocation) stays(srv *Server, forbidden string) bool {
-	return srv != nil && (srv.State == "Enabled" || srv.State == "Cordoned") && srv.Mode != forbidden && !a.used[srv.ID] && srv.MayHold(a.d.Name)
+	return srv != nil && (srv.State == "Enabled" || srv.State == "Cordoned") && srv.Mode != forbidden && !a.used[srv.ID] && srv.MayHold(a.d.Name) && a.d.Policy.Allows(srv.Region)
 }
 
 // pick chooses n servers for one role.
 func (a *allocation) pick(role string, n int, standing []string, forbidden string) ([]string, error) {
-	regions := map[string]int{}
 	var out []string
 	take := func(id string) {
 		out = append(out, id)
 		a.used[id] = true
-		regions[a.s.Servers[id].Region]++
 	}
 	possible := 0
 	for _, srv := range a.s.Roster() {
@@ -76,7 +75,8 @@ func (a *allocation) pick(role string, n int, standing []string, forbidden strin
 	for len(out) < n {
 		var kept *Server
 		for _, id := range standing {
-			if srv := a.s.Servers[id]; a.stays(srv, forbidden) && (kept == nil || slices.Compare(a.hold(srv, regions), a.hold(kept, regions)) < 0) {
+			if srv := a.s.Servers[id]; a.stays(srv, forbidden) && a.admits(role, srv, out, n) &&
+				(kept == nil || slices.Compare(a.hold(srv, out), a.hold(kept, out)) < 0) {
 				kept = srv
 			}
 		}
@@ -88,12 +88,13 @@ func (a *allocation) pick(role string, n int, standing []string, forbidden strin
 	for len(out) < n {
 		var best *Server
 		for _, srv := range a.s.Roster() {
-			if a.takes(srv, forbidden) && (best == nil || slices.Compare(a.rank(srv, regions), a.rank(best, regions)) < 0) {
+			if a.takes(srv, forbidden) && a.admits(role, srv, out, n) &&
+				(best == nil || slices.Compare(a.rank(srv, out), a.rank(best, out)) < 0) {
 				best = srv
 			}
 		}
 		if best == nil {
-			return nil, &TopologyError{Role: role, Wanted: n, Possible: possible}
+			return nil, a.shortage(role, out, n, possible)
 		}
 		take(best.ID)
 	}
@@ -103,7 +104,7 @@ func (a *allocation) pick(role string, n int, standing []string, forbidden strin
 // hold orders servers by how well the copies on them are kept: one that is away
 // loses its copy first, for those that are left must have a majority; then a
 // cordoned one; then one in a region that has others.
-func (a *allocation) hold(srv *Server, regions map[string]int) []int {
+func (a *allocation) hold(srv *Server, chosen []string) []int {
 	away, cordoned := 0, 0
 	if slices.Contains(a.avoid, srv.ID) {
 		away = 1
@@ -111,17 +112,17 @@ func (a *allocation) hold(srv *Server, regions map[string]int) []int {
 	if srv.State == "Cordoned" {
 		cordoned = 1
 	}
-	return []int{away, cordoned, regions[srv.Region]}
+	return []int{away, cordoned, a.s.sharing(RegionDomain, srv, chosen), a.s.sharing(ZoneDomain, srv, chosen)}
 }
 
 // rank orders servers for a new copy, the best first: a server bound to the role
 // goes before one that could take either.
-func (a *allocation) rank(srv *Server, regions map[string]int) []int {
+func (a *allocation) rank(srv *Server, chosen []string) []int {
 	flexible := 1
 	if srv.Mode != "NONE" {
 		flexible = 0
 	}
-	return []int{regions[srv.Region], flexible, a.load[srv.ID]}
+	return []int{a.s.sharing(RegionDomain, srv, chosen), flexible, a.s.sharing(ZoneDomain, srv, chosen), a.load[srv.ID]}
 }
 
 // Move is one copy that goes from a server to another.
@@ -144,7 +145,7 @@ func (s *State) Deallocate(database string, servers []string, avoid ...string) (
 		if database != "" && d.ID != database || !slices.ContainsFunc(servers, func(id string) bool { return d.Role(id) != "" }) {
 			continue
 		}
-		voters, readers, err := n.Allocate(d, len(d.Voters), len(d.Readers), avoid...)
+		voters, readers, err := n.Allocate(d, len(d.Voters), d.staying(), avoid...)
 		if err != nil {
 			return nil, nil, fmt.Errorf("database %s: %w", d.Name, err)
 		}
@@ -167,7 +168,7 @@ func (s *State) Reallocate(avoid ...string) ([]Placement, []Move) {
 		if d.Offline {
 			continue
 		}
-		if voters, readers, err := n.Allocate(d, len(d.Voters), len(d.Readers), avoid...); err == nil { // else nobody can take them
+		if voters, readers, err := n.Allocate(d, len(d.Voters), d.staying(), avoid...); err == nil { // else nobody can take them
 			moved := *d
 			moved.Voters, moved.Readers = voters, readers
 			n.Databases[keyOf(d)] = &moved
@@ -208,7 +209,8 @@ func (s *State) evenOut(avoid []string) bool {
 				for _, h := range d.Holders() {
 					a.used[h] = true
 				}
-				if role == "" || d.Offline || !a.takes(to, forbidden) || s.regions(d, role, from.ID, to.ID) < s.regions(d, role, "", "") {
+				if role == "" || d.Offline || !a.takes(to, forbidden) || !s.admitsMove(d, from.ID, to) ||
+					s.regions(d, role, from.ID, to.ID) < s.regions(d, role, "", "") {
 					continue
 				}
 				moved := *d

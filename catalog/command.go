@@ -77,6 +77,7 @@ type Command struct {
 	SetDefault    string         `json:"setDefault,omitempty"` // name of the default database
 	Allocation    *Allocation    `json:"allocation,omitempty"`
 	AutoEnable    *bool          `json:"autoEnable,omitempty"`
+	Events        []Event        `json:"events,omitempty" level:"2"` // for the event log
 }
 
 // Placement moves the copies of a database: its id and the servers from now on.

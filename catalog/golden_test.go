@@ -50,6 +50,13 @@ func goldenCommands() []Command {
 		{AutoEnable: new(true)},
 		{All: []Command{{CreateUser: &User{Name: "b", ID: "u3"}}, {RenameUser: &[2]string{"b", "c"}}, {PutAlias: &Alias{Name: "again", Target: "neo4j"}}}, Basis: 90, Token: "t2"},
 		{RaiseLevel: replication.Level2},
+		{
+			CreateDatabase: &Database{
+				ID: "d2", Name: "placed", Policy: Policy{RegionDomain, []string{"eu"}, map[string]int{"eu": 1}},
+				Displaced: []Displacement{{Server: "s2", Region: "eu", Zone: "a", Retiring: true}},
+			},
+			Events: []Event{{Time: 1, Kind: EventServerDown, Database: "placed", Server: "eu1", ServerID: "s1", Message: "m"}},
+		},
 	}
 }
 

@@ -25,6 +25,7 @@ type State struct {
 	AutoEnable     *bool             `json:"autoEnable,omitempty"` // whether servers that join are enabled; nil: as their configuration says
 	Changed        uint64            `json:"changed,omitempty"`    // position of the last command that had a basis
 	Recent         []string          `json:"recent,omitempty"`     // tokens of the last commands
+	Events         []Event           `json:"events,omitempty"`     // in the order they were committed
 
 	FormatLevel replication.FormatLevel `json:"formatLevel,omitempty"` // read it through Level
 }
@@ -99,6 +100,9 @@ type Database struct {
 	Stopped     int64    `json:"stopped"`
 	Language    int      `json:"language,omitempty"` // of its statements: 5, which is 0, or 25
 	Seeder      string   `json:"seeder,omitempty"`   // the founder that has the first state; none: it begins empty
+
+	Policy    Policy         `json:"policy,omitzero" level:"2"`
+	Displaced []Displacement `json:"displaced,omitempty" level:"2"`
 }
 
 // User is one native user. Hash is argon2id in PHC form (see HashTakenOver for more).
