@@ -62,6 +62,10 @@ type Config struct {
 	// default 256 MiB.
 	RaftLogBytes int64
 
+	// SelfHealingGracePeriod is how long a server may be unreachable before its replicas are replaced; default 5
+	// minutes, below 0 never.
+	SelfHealingGracePeriod time.Duration
+
 	// MaxFormatLevel keeps the cluster from rising above a format level, so that an upgrade can still be rolled back;
 	// 0 means no limit.
 	MaxFormatLevel int
@@ -171,6 +175,7 @@ func (c Config) withDefaults() Config {
 	if c.User == "" {
 		c.User, c.Password = "neo4j", "neo4j"
 	}
+	c.SelfHealingGracePeriod = cmp.Or(c.SelfHealingGracePeriod, 5*time.Minute)
 	c.Logins.FailuresMax = cmp.Or(c.Logins.FailuresMax, 3)
 	c.Logins.LockTime = cmp.Or(c.Logins.LockTime, 5*time.Second)
 	c.Logins.PasswordMin = cmp.Or(c.Logins.PasswordMin, 8)

@@ -87,7 +87,7 @@ func New(cfg Config) (*Node, error) {
 	n.limitMemory()
 	n.sessions.Init()
 	n.local.Metrics = observe.NewMetrics()
-	n.sessions.Engine = cypher.New(n.sessions.Procedures(n.serverProcedures(), n.admin.Procedures()))
+	n.sessions.Engine = cypher.New(n.sessions.Procedures(n.serverProcedures(), n.admin.Procedures(), n.admin.PlacementProcedures()))
 	n.sessions.Engine.Log = n.local.Log
 	n.http.Query = queryapi.New(n.sessions.Backend())
 	return n, nil
@@ -346,5 +346,7 @@ func (n *Node) serveHTTP(group *errgroup.Group, listen string, secure *tls.Confi
 
 func (n *Node) startController(group *errgroup.Group, work context.Context) (func(), error) {
 	group.Go(func() error { n.controller.Run(work); return nil })
+	group.Go(func() error { n.controller.WatchServers(work); return nil })
+	group.Go(func() error { n.controller.PublishEvents(work); return nil })
 	return nil, nil
 }

@@ -9,6 +9,7 @@ import (
 	"graticule/node/internal/replica"
 	"graticule/node/internal/session"
 	"graticule/node/internal/system"
+	"time"
 )
 
 // wire gives each component its settings and the components it calls. They refer to each other, so all are
@@ -70,10 +71,11 @@ func (n *Node) wire() {
 		},
 	}
 	n.controller.Deps = controller.Deps{
-		Resources: &n.local,
-		Peers:     &n.peers,
-		System:    &n.system,
-		Replicas:  &n.replicas,
+		Resources:   &n.local,
+		Peers:       &n.peers,
+		System:      &n.system,
+		Replicas:    &n.replicas,
+		GracePeriod: func() time.Duration { return n.now().SelfHealingGracePeriod },
 		Config: controller.Config{
 			DefaultDatabase:    cfg.DefaultDatabase,
 			DefaultPrimaries:   cfg.DefaultPrimaries,

@@ -62,6 +62,9 @@ func settings() []setting {
 		{"server.cluster.secret", "", "Shared secret of the cluster; its certificates are derived from it.", text(func(c *node.Config) *string { return &c.Secret })},
 		{"server.cluster.accepted_secret", "", "A second secret that other servers may hold, while the secret is rotated.", text(func(c *node.Config) *string { return &c.AcceptedSecret })},
 		{"server.cluster.system_database_mode", "PRIMARY", "Accepted for compatibility; the founding servers hold the system primaries.", kind{valid: aText, read: ignore}},
+		{"dbms.cluster.self_healing.grace_period", "5m",
+			"How long a server may be unreachable before its replicas are replaced; 0 or off disables self-healing.",
+			kind{valid: aDuration + ", or off", read: gracePeriod}.whileRunning()},
 		{"server.cluster.max_format_level", "0", "Keeps the cluster at or below this format level, so that an upgrade can be rolled back; 0 means no limit.", integer(func(c *node.Config) *int { return &c.MaxFormatLevel })},
 		{discoveryListen, ":5000", "Replaces server.cluster.listen_address when dbms.cluster.discovery.endpoints names discovery ports.", kind{valid: aText}},
 		{discoveryAdvertised, ":5000", "Replaces server.cluster.advertised_address in the same case.", kind{valid: aText}},
@@ -366,4 +369,15 @@ func emulate(c *node.Config, v string) error {
 		c.Emulate = append(c.Emulate, node.PeerDelay{Addr: addr, RTT: d})
 	}
 	return nil
+}
+
+func gracePeriod(c *node.Config, v string) error {
+	if strings.EqualFold(v, "off") {
+		v = "0s"
+	}
+	err := duration(func(c *node.Config) *time.Duration { return &c.SelfHealingGracePeriod }).read(c, v)
+	if err == nil && c.SelfHealingGracePeriod == 0 {
+		c.SelfHealingGracePeriod = -1
+	}
+	return err
 }

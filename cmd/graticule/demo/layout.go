@@ -16,24 +16,32 @@ type Layout struct {
 	Bolt, HTTP, Cluster   int             // first ports
 	DataDir, Secret, Auth string
 	LogLevel              string // of the servers, "" for their default
+	Spares                bool   // adds an empty server to each region
 }
 
 // Server is one server of the layout.
 type Server struct {
-	Name, Region, Mode  string // Mode is PRIMARY or SECONDARY
+	Name, Region, Mode  string // Mode is PRIMARY, SECONDARY, or NONE for a spare
 	Bolt, HTTP, Cluster string // addresses
 }
 
-// Servers lists the servers: the primary, then the secondary of each region.
+// Servers lists the servers: the primary, then the secondary of each region; spares come last.
 func (l Layout) Servers() []Server {
 	var out []Server
+	add := func(region string, number int, mode string) {
+		n := len(out)
+		out = append(out, Server{
+			Name: fmt.Sprintf("%s-%d", region, number), Region: region, Mode: mode,
+			Bolt: local(l.Bolt + n), HTTP: local(l.HTTP + n), Cluster: local(l.Cluster + n),
+		})
+	}
 	for _, region := range l.Regions {
-		for i, mode := range []string{"PRIMARY", "SECONDARY"} {
-			n := len(out)
-			out = append(out, Server{
-				Name: fmt.Sprintf("%s-%d", region, i+1), Region: region, Mode: mode,
-				Bolt: local(l.Bolt + n), HTTP: local(l.HTTP + n), Cluster: local(l.Cluster + n),
-			})
+		add(region, 1, "PRIMARY")
+		add(region, 2, "SECONDARY")
+	}
+	if l.Spares {
+		for _, region := range l.Regions {
+			add(region, 3, "NONE")
 		}
 	}
 	return out
@@ -89,6 +97,7 @@ func (l Layout) args(s Server) []string {
 		"--set", "initial.dbms.default_primaries_count=" + strconv.Itoa(len(l.Regions)),
 		"--set", "initial.dbms.default_secondaries_count=" + strconv.Itoa(len(l.Regions)),
 		"--set", "initial.dbms.automatically_enable_free_servers=true",
+		"--set", "dbms.cluster.self_healing.grace_period=15s",
 		"--set", "server.cluster.emulated_round_trips=" + strings.Join(delays, ","),
 	}
 	if l.LogLevel != "" {

@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -22,6 +23,7 @@ type Options struct {
 	Regions, RTT, DataDir, Password, LogLevel string
 	Bolt, HTTP, Cluster                       int
 	Sample                                    bool // load a sample graph and send light traffic
+	Spares                                    bool // add an empty server to each region
 }
 
 const (
@@ -60,18 +62,21 @@ func Run(ctx context.Context, o Options, out io.Writer) error {
 		c.stop()
 	}()
 	began := time.Now()
-	fmt.Fprintf(out, "Starting %d servers in %d regions (data in %s)\n", 2*len(layout.Regions), len(layout.Regions), layout.DataDir)
-	for _, s := range layout.Servers() {
-		if err := c.start(s.Name); err != nil {
-			return err
-		}
-	}
+	fmt.Fprintf(out, "Starting %d servers in %d regions (data in %s)\n", len(layout.Servers()), len(layout.Regions), layout.DataDir)
 	go serveControl(control, c)
-	for _, s := range layout.Servers() {
-		if err := awaitReady(ctx, c, s); err != nil {
-			return err
+	// Spares start once the database is placed, so that they stay empty.
+	for wave := range slices.Chunk(layout.Servers(), 2*len(layout.Regions)) {
+		for _, s := range wave {
+			if err := c.start(s.Name); err != nil {
+				return err
+			}
 		}
-		fmt.Fprintf(out, "  %-16s ready after %.1f s\n", s.Name, time.Since(began).Seconds())
+		for _, s := range wave {
+			if err := awaitReady(ctx, c, s); err != nil {
+				return err
+			}
+			fmt.Fprintf(out, "  %-16s ready after %.1f s\n", s.Name, time.Since(began).Seconds())
+		}
 	}
 	if o.Sample {
 		stop, err := startSample(ctx, layout, o.Password)
@@ -86,7 +91,7 @@ func Run(ctx context.Context, o Options, out io.Writer) error {
 }
 
 func (o Options) layout() (Layout, error) {
-	l := Layout{Regions: splitNames(o.Regions), Bolt: o.Bolt, HTTP: o.HTTP, Cluster: o.Cluster, DataDir: o.DataDir, Auth: "neo4j/" + o.Password, LogLevel: o.LogLevel}
+	l := Layout{Regions: splitNames(o.Regions), Bolt: o.Bolt, HTTP: o.HTTP, Cluster: o.Cluster, DataDir: o.DataDir, Auth: "neo4j/" + o.Password, LogLevel: o.LogLevel, Spares: o.Spares}
 	if len(l.Regions) < 1 || len(l.Regions) > 11 {
 		return l, fmt.Errorf("%d regions: want 1 to 11", len(l.Regions))
 	}
@@ -189,7 +194,7 @@ func printTable(out io.Writer, l Layout, password string) {
 	w := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
 	fmt.Fprintf(w, "\nSERVER\tREGION\tROLE\tBOLT\tHTTP\tRTT TO %s\n", strings.ToUpper(l.Regions[0]))
 	for _, s := range servers {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%v\n", s.Name, s.Region, strings.ToLower(s.Mode), s.Bolt, s.HTTP, l.Between(l.Regions[0], s.Region))
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%v\n", s.Name, s.Region, strings.ToLower(strings.Replace(s.Mode, "NONE", "spare", 1)), s.Bolt, s.HTTP, l.Between(l.Regions[0], s.Region))
 	}
 	w.Flush()
 	printHints(out, l, password)

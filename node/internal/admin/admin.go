@@ -125,6 +125,9 @@ func adminFailure(err error) error {
 	if status.As(err) != nil {
 		return err
 	}
+	if _, impossible := errors.AsType[*catalog.PolicyError](err); impossible {
+		return status.New(status.ArgumentError, "51N41", "The placement options cannot be satisfied: %v.", err)
+	}
 	var topology *catalog.TopologyError
 	if errors.As(err, &topology) {
 		return status.New(status.ArgumentError, "51N41", "%v", err)

@@ -57,10 +57,14 @@ func (a *administration) createDatabase(cmd *ast.CreateDatabase) (outcome, error
 		return outcome{}, err
 	}
 	p, s := max(a.state.Allocation.Primaries, 1), a.state.Allocation.Secondaries
-	if p, s, err = topology(cmd.Topology, a.params, p, s); err != nil {
+	policy, err := a.createPolicy(cmd.Options)
+	if err != nil {
 		return outcome{}, err
 	}
-	d, err := a.n.System.NewDatabase(a.state, who, p, s)
+	if p, s, err = a.policyTopology(cmd.Topology, policy, p, s); err != nil {
+		return outcome{}, err
+	}
+	d, err := a.n.System.NewDatabase(a.state, who, p, s, policy)
 	if err != nil {
 		return outcome{}, err
 	}
@@ -71,7 +75,7 @@ func (a *administration) createDatabase(cmd *ast.CreateDatabase) (outcome, error
 		}
 	}
 	out, err := a.change(catalog.Command{CreateDatabase: d, ReplaceExisting: cmd.OrReplace})
-	out.notes, out.database, out.wait = a.cordoned(), d, cmd.Wait
+	out.notes, out.database, out.wait = a.placementNotes(d), d, cmd.Wait
 	return out, err
 }
 
@@ -113,7 +117,10 @@ func databaseOptions(e ast.Expr, params *graph.Map) (seed string, err error) {
 			}
 			seed = v.AsString()
 		default:
-			return "", status.New(status.ArgumentError, "22N04", "Could not create database with unrecognised option(s): '%s'. Expected 'existingData' or 'seedURI'. Other ways of seeding and choosing a store format are not available.", k)
+			if policyOption(k) != "" {
+				continue
+			}
+			return "", status.New(status.ArgumentError, "22N04", "Could not create database with unrecognised option(s): '%s'. Expected 'existingData', 'seedURI', "+policyOptionNames+". Other ways of seeding and choosing a store format are not available.", k)
 		}
 	}
 	return seed, nil
@@ -139,23 +146,29 @@ func (a *administration) alterDatabase(cmd *ast.AlterDatabase) (outcome, error) 
 	if err != nil {
 		return outcome{}, err
 	}
-	if len(cmd.Options) > 0 {
-		return outcome{}, status.New(status.ArgumentError, "22N04", "There is no option '%s' that could be altered.", cmd.Options[0].Key)
+	policy, err := a.alterPolicy(d.Policy, cmd.Options)
+	if err != nil {
+		return outcome{}, err
 	}
-	p, s, err := topology(cmd.Topology, a.params, d.Primaries, d.Secondaries)
+	p, s, err := a.policyTopology(cmd.Topology, policy, d.Primaries, d.Secondaries)
 	if err != nil {
 		return outcome{}, err
 	}
 	x := *d
-	if cmd.Topology != nil {
+	if cmd.Topology != nil || len(cmd.Options) > 0 {
+		planned := x
+		planned.Policy, x.Policy, x.Displaced = policy, policy, nil
 		// A server that was lost a moment ago is not known to be away, but must not be what is left.
-		if x.Voters, x.Readers, err = a.state.Allocate(d, p, s, a.n.Replicas.Silent(a.ctx, a.state)...); err != nil {
-			x.Voters, x.Readers, err = a.state.Allocate(d, p, s, a.n.Unavailable(a.state)...)
+		if x.Voters, x.Readers, err = a.state.Allocate(&planned, p, s, a.n.Replicas.Silent(a.ctx, a.state)...); err != nil {
+			x.Voters, x.Readers, err = a.state.Allocate(&planned, p, s, a.n.Unavailable(a.state)...)
 		}
 		if err != nil {
 			return outcome{}, err
 		}
 		x.Primaries, x.Secondaries, x.Founders = p, s, nil // a server that comes back must not found the group again
+		if d.Offline && len(cmd.Options) > 0 && slices.ContainsFunc(d.Holders(), func(id string) bool { return x.Role(id) == "" }) {
+			return outcome{}, invalidArgument("The options would move copies of database '%s', which is stopped. Start it first.", d.Name)
+		}
 		if err := a.led(d); err != nil {
 			return outcome{}, err
 		}
@@ -168,11 +181,19 @@ func (a *administration) alterDatabase(cmd *ast.AlterDatabase) (outcome, error) 
 	}
 	out, err := a.alter(&x, cmd.Wait)
 	if cmd.Topology != nil {
-		if out.notes = a.cordoned(); p == d.Primaries && s == d.Secondaries {
+		if out.notes = a.placementNotes(&x); len(cmd.Options) == 0 && p == d.Primaries && s == d.Secondaries {
 			out.notes = append(out.notes, notice.SameTopology())
 		}
 	}
 	return out, err
+}
+
+// placementNotes are the notifications of a command that has placed a database.
+func (a *administration) placementNotes(d *catalog.Database) []status.Notification {
+	if len(d.Holders()) == 1 && len(a.state.Servers) > 1 {
+		return append(a.cordoned(), notice.SingleCopy(d.Name))
+	}
+	return a.cordoned()
 }
 
 // led refuses to move copies of a database whose group has no leader: nobody could

@@ -2,6 +2,7 @@ package admin
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"graticule/node/internal/failure"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
+	"graticule/replication"
 	"graticule/status"
 )
 
@@ -160,6 +162,11 @@ func (d *Draft) propose(ctx context.Context, n *Service, t Caller) error {
 	}
 	c := d.command
 	c.Basis = d.basis
+	if d.before.Level() >= replication.Level2 {
+		for _, m := range d.state.MovesSince(d.before) {
+			c.Events = append(c.Events, d.state.MoveEvent(m, "a command of "+cmp.Or(t.Actor(), "an operator"), time.Now().UnixNano()))
+		}
+	}
 	if size := len(c.Encode()); size > draftMax {
 		return status.New(status.TransactionOutOfMemory, "51N71", "The administration commands of the transaction take %d MiB, more than the limit of %d MiB. Commit them in parts.", size>>20, draftMax>>20)
 	}

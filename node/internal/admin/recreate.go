@@ -55,8 +55,16 @@ func (a *administration) anew(name string, options *graph.Map) (*catalog.Databas
 			return nil, status.New(status.ArgumentError, "22N04", "The option '%s' is unknown or cannot be %s. There are 'seedingServers' (names or ids; none: all), 'seedURI', 'primaries' and 'secondaries'.", k, textOf(v))
 		}
 	}
+	// Data residency outlives a disaster. A goal that the remaining servers cannot meet must not block the recovery.
+	policy := old.Policy
+	if s != old.Secondaries {
+		policy.SecondariesPerRegion = nil
+	}
+	if _, err := a.n.System.NewDatabase(a.state, old.Name, p, s, policy); err != nil {
+		policy = catalog.Policy{AllowedRegions: policy.AllowedRegions}
+	}
 	if uri != "" {
-		d, err := a.n.System.NewDatabase(a.state, old.Name, p, s)
+		d, err := a.n.System.NewDatabase(a.state, old.Name, p, s, policy)
 		if err != nil {
 			return nil, err
 		}
@@ -67,8 +75,8 @@ func (a *administration) anew(name string, options *graph.Map) (*catalog.Databas
 	if err != nil {
 		return nil, err
 	}
-	d := &catalog.Database{ID: local.NewUUID(), Name: old.Name, Incarnation: uint64(time.Now().UnixNano()), Primaries: p, Secondaries: s, Language: old.Language, ReadOnly: old.ReadOnly, Seeder: seeder}
-	standing := catalog.Database{ID: old.ID, Name: old.Name, Voters: []string{seeder}}
+	d := &catalog.Database{ID: local.NewUUID(), Name: old.Name, Incarnation: uint64(time.Now().UnixNano()), Primaries: p, Secondaries: s, Language: old.Language, ReadOnly: old.ReadOnly, Seeder: seeder, Policy: policy}
+	standing := catalog.Database{ID: old.ID, Name: old.Name, Voters: []string{seeder}, Policy: policy}
 	if d.Voters, d.Readers, err = a.state.Allocate(&standing, p, s, a.n.Replicas.Silent(a.ctx, a.state)...); err != nil {
 		return nil, err
 	}

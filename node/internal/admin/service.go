@@ -2,6 +2,7 @@ package admin
 
 import (
 	"context"
+	"time"
 
 	"graticule/catalog"
 	"graticule/graph"
@@ -44,7 +45,7 @@ type Auth interface {
 type System interface {
 	CatchUp(ctx context.Context)
 	EnablesFree(s *catalog.State) bool
-	NewDatabase(s *catalog.State, name string, primaries int, secondaries int) (*catalog.Database, error)
+	NewDatabase(s *catalog.State, name string, primaries, secondaries int, policy catalog.Policy) (*catalog.Database, error)
 	Submit(ctx context.Context, c catalog.Command) (uint64, error)
 }
 
@@ -55,6 +56,7 @@ type Replicas interface {
 	HaltSecondary(name string, on bool) ([][]graph.Value, error)
 	MarkChecksum(ctx context.Context, def *catalog.Database) (index uint64, err error)
 	MembersOf(ctx context.Context, d *catalog.Database) []string
+	RegionRTTs(ctx context.Context) map[[2]string]time.Duration
 	Silent(ctx context.Context, s *catalog.State) []string
 	StageAt(ctx context.Context, server string, database string, payload []byte) error
 	Statuses(ctx context.Context) map[string]map[string]replica.Status

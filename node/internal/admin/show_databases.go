@@ -69,8 +69,9 @@ func (c *commander) databases(ctx context.Context, cmd *ast.Show, params *graph.
 // vote on it, and the others, which follow.
 func systemDatabase(state *catalog.State, st map[string]map[string]replica.Status) *catalog.Database {
 	d := &catalog.Database{ID: local.SystemGroup, Name: "system"}
+	voters := replica.LeaderStatus(st, local.SystemGroup).Voters
 	for _, srv := range state.Roster() {
-		if st[srv.ID] != nil && st[srv.ID][local.SystemGroup].Term == 0 {
+		if st[srv.ID] != nil && st[srv.ID][local.SystemGroup].Term == 0 || len(voters) > 0 && !slices.Contains(voters, srv.ID) {
 			d.Readers = append(d.Readers, srv.ID)
 		} else {
 			d.Voters = append(d.Voters, srv.ID)
@@ -155,7 +156,7 @@ func (c *commander) copies(state *catalog.State, d *catalog.Database, st map[str
 		rows = append(rows, []graph.Value{
 			graph.String(d.Name), graph.String(kind), graph.Strings(state.AliasesOf(d.Name)), graph.String(access), graph.String(d.ID), graph.String(h), address, role, graph.Bool(cs.Leader), graph.String(requested), graph.String(current), graph.String(message),
 			graph.Int(online["primary"]), graph.Int(online["secondary"]), graph.Int(int64(d.Primaries)), graph.Int(int64(d.Secondaries)),
-			instant(d.Created), instant(d.Started), instant(d.Stopped), store, last, lag, graph.List(nil), graph.String(language), graph.MapOf(nil),
+			instant(d.Created), instant(d.Started), instant(d.Stopped), store, last, lag, graph.List(nil), graph.String(language), shownOptions(d.Policy),
 		})
 	}
 	return rows

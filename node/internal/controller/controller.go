@@ -2,6 +2,7 @@ package controller
 
 import (
 	"context"
+	"time"
 
 	"graticule/catalog"
 	"graticule/node/internal/local"
@@ -13,6 +14,8 @@ import (
 // Controller reconciles the cluster while this server leads the system database.
 type Controller struct {
 	Deps
+
+	detector detector
 }
 
 // Deps is what a Controller needs from the rest of the server. It is set once, before first use.
@@ -22,6 +25,8 @@ type Deps struct {
 	System   System
 	Replicas Replicas
 	Config   Config
+	// GracePeriod gives how long a server may be down before it is replaced; negative for never.
+	GracePeriod func() time.Duration
 }
 
 // Peers is the part of peer.RPC that this package calls.
@@ -32,12 +37,13 @@ type Peers interface {
 // System is the part of system.Database that this package calls.
 type System interface {
 	Change(ctx context.Context, c catalog.Command) error
-	NewDatabase(s *catalog.State, name string, primaries int, secondaries int) (*catalog.Database, error)
+	NewDatabase(s *catalog.State, name string, primaries, secondaries int, policy catalog.Policy) (*catalog.Database, error)
 	Group() *consensus.Group
 }
 
 // Replicas is the part of replica.Set that this package calls.
 type Replicas interface {
+	Statuses(ctx context.Context) map[string]map[string]replica.Status
 	LocalStatus() map[string]replica.Status
 	MembersOf(ctx context.Context, d *catalog.Database) []string
 }

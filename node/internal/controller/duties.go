@@ -10,7 +10,6 @@ import (
 	"graticule/catalog/privilege"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
-	"graticule/node/internal/replica"
 	"graticule/node/internal/system"
 )
 
@@ -72,65 +71,6 @@ func (n *Controller) emptied(ctx context.Context, s *catalog.State, srv *catalog
 	return true
 }
 
-// systemVotersMax is how many servers vote on the system database on their own account;
-// more make its commands slower, and hardly safer.
-const systemVotersMax = 7
-
-// systemVoters gives how many servers should vote on the system database: all that
-// may hold primaries, for a cluster of five that loses two must still take commands,
-// but an odd number.
-func systemVoters(s *catalog.State, founding int) int {
-	n := 0
-	for _, srv := range s.Servers {
-		if srv.State == "Enabled" && srv.Mode != "SECONDARY" {
-			n++
-		}
-	}
-	n = min(n, systemVotersMax)
-	return max(n-1+n%2, founding)
-}
-
-// tendSystem is a duty of the system leader: servers that were dropped leave its
-// group, and others join it, as long as it has fewer voters than it should.
-func (n *Controller) tendSystem(ctx context.Context, s *catalog.State) error {
-	g := n.System.Group()
-	if g == nil {
-		return nil
-	}
-	members, voters := g.Members(), g.Voters()
-	if slices.Contains(s.DroppedServers, n.ID) && len(voters) > 1 {
-		return g.StepDown() // the next leader removes this server
-	}
-	for _, id := range members {
-		if id != n.ID && slices.Contains(s.DroppedServers, id) {
-			return g.RemoveMember(id)
-		}
-	}
-	for _, id := range members { // those on their way in
-		if !slices.Contains(voters, id) {
-			var st map[string]replica.Status
-			if err := n.Peers.Call(ctx, id, peer.Request{Op: "status"}, &st); err != nil || st[local.SystemGroup].Applied+replica.CatchUpMax < n.Catalog.Applied().Index {
-				return err
-			}
-			return g.AddMember(id)
-		}
-	}
-	if len(voters) >= systemVoters(s, n.Config.FoundingPrimaries) {
-		return nil
-	}
-	away := n.Unavailable(s)
-	for _, srv := range s.Roster() {
-		if srv.State == "Enabled" && srv.Mode != "SECONDARY" && !slices.Contains(members, srv.ID) && !slices.Contains(away, srv.ID) {
-			var ok bool
-			if err := n.Peers.Call(ctx, srv.ID, peer.Request{Op: "join-system"}, &ok); err != nil {
-				return err
-			}
-			return g.AddLearner(srv.ID)
-		}
-	}
-	return nil
-}
-
 // Run does the duties of the system database's leader: found the cluster, make
 // the first user and the default database.
 func (n *Controller) Run(ctx context.Context) {
@@ -160,7 +100,7 @@ func (n *Controller) Run(ctx context.Context) {
 		case len(s.Databases) == 0:
 			err = n.createDefault(ctx, s, time.Since(began) > local.DefaultPatience)
 		case time.Since(tended) >= local.LookAgain:
-			err = errors.Join(n.tendSystem(ctx, s), n.finishDeallocating(ctx))
+			err = errors.Join(n.heal(ctx), n.reconcileSystemVoters(ctx, s), n.finishDeallocating(ctx))
 			tended = time.Now()
 		}
 		if err != nil && ctx.Err() == nil {
@@ -172,7 +112,7 @@ func (n *Controller) Run(ctx context.Context) {
 func (n *Controller) createDefault(ctx context.Context, s *catalog.State, anyway bool) error {
 	p, r := n.Config.DefaultPrimaries, n.Config.DefaultSecondaries
 	for {
-		d, err := n.System.NewDatabase(s, n.Config.DefaultDatabase, p, r)
+		d, err := n.System.NewDatabase(s, n.Config.DefaultDatabase, p, r, catalog.Policy{})
 		if err == nil {
 			return n.System.Change(ctx, catalog.Command{CreateDatabase: d})
 		}

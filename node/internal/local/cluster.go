@@ -1,8 +1,10 @@
 package local
 
 import (
+	"fmt"
 	"graticule/catalog"
 	"graticule/replication"
+	"graticule/replication/consensus"
 )
 
 // Unavailable gives the servers of the catalog that are not there now: no copy should go to them.
@@ -24,4 +26,14 @@ func (n *Resources) FormatLevel() replication.FormatLevel {
 	}
 	state, _ := n.Catalog.State()
 	return state.Level()
+}
+
+// RecordElection logs for the cluster that this server has become the leader of a database with several voters.
+func (n *Resources) RecordElection(database string, g *consensus.Group) {
+	if g != nil && !g.Alone() {
+		n.Events.Add(catalog.Event{
+			Kind: catalog.EventElection, Database: database, Server: n.Name(),
+			Message: fmt.Sprintf("%s is the leader in term %d", n.Name(), g.Term()),
+		})
+	}
 }

@@ -25,6 +25,7 @@ type Resources struct {
 	ID             string // UUID
 	Traces         *telemetry.Telemetry
 	Metrics        observe.Metrics
+	Events         observe.EventQueue
 	Room           *room.Watch
 	Network        *transport.Endpoint
 	Members        *region.Directory

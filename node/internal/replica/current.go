@@ -33,7 +33,7 @@ func (d *Replica) askCurrent(ctx context.Context) (index uint64, err error) {
 	if d.LeadsHere() {
 		return d.currentHere(ctx)
 	}
-	leader := d.n.LeaderOf(ctx, &d.Def)
+	leader := d.n.LeaderOf(ctx, d.Placement())
 	if leader == "" || leader == d.n.ID {
 		return 0, failure.ErrNoLeader
 	}

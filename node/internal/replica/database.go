@@ -317,7 +317,7 @@ func (d *Replica) leaseOnce(ctx context.Context, size []byte) (lease graphstore.
 	if d.Group != nil && d.Group.IsLeader() {
 		return d.leaseHere(ctx, size)
 	}
-	leader := d.n.LeaderOf(ctx, &d.Def)
+	leader := d.n.LeaderOf(ctx, d.Placement())
 	if leader == "" {
 		return lease, commit.ErrNotLeader
 	}
@@ -399,7 +399,7 @@ func (d *Replica) commitOnce(ctx context.Context, c *graphstore.Commit) (commit.
 	if d.Group != nil && d.Group.IsLeader() {
 		return d.Door.Commit(ctx, c)
 	}
-	leader := d.n.LeaderOf(ctx, &d.Def)
+	leader := d.n.LeaderOf(ctx, d.Placement())
 	if leader == "" || leader == d.n.ID {
 		return commit.Applied{}, failure.ErrNoLeader
 	}

@@ -114,6 +114,7 @@ func (n *Set) announceLead(database string) {
 	if d := n.Get(database); d != nil {
 		n.Log.Info("this server leads", "database", d.Def.Name, "term", d.Group.Term(), "index", d.Group.TermFloor())
 		d.learnLeader(n.ID, true)
+		n.RecordElection(d.Def.Name, d.Group)
 	}
 	for _, m := range n.Members.Topology().Alive() {
 		if m.ID == n.ID {
@@ -282,15 +283,16 @@ func (d *Replica) hopeless(ctx context.Context, began time.Time) bool {
 func (d *Replica) cutOff(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, 2*leadsTimeout+2*d.n.Peers.WorstRTT())
 	defer cancel()
-	return !d.reachesMajority(ctx) || d.n.ReachedLeader(ctx, &d.Def) == "" && d.n.OthersLeader(ctx, &d.Def) != ""
+	return !d.reachesMajority(ctx) || d.n.ReachedLeader(ctx, d.Placement()) == "" && d.n.OthersLeader(ctx, d.Placement()) != ""
 }
 
 // reachesMajority tells whether a majority of the primaries answers this server.
 func (d *Replica) reachesMajority(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, 2*leadsTimeout+2*d.n.Peers.WorstRTT())
 	defer cancel()
-	answers := make(chan bool, len(d.Def.Voters))
-	for _, v := range d.Def.Voters {
+	voters := d.Placement().Voters
+	answers := make(chan bool, len(voters))
+	for _, v := range voters {
 		go func() {
 			var err error
 			if v != d.n.ID {
@@ -300,10 +302,10 @@ func (d *Replica) reachesMajority(ctx context.Context) bool {
 		}()
 	}
 	reached := 0
-	for range d.Def.Voters {
+	for range voters {
 		if <-answers {
 			reached++
 		}
 	}
-	return reached > len(d.Def.Voters)/2
+	return reached > len(voters)/2
 }

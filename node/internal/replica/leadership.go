@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"graticule/catalog"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
 	"graticule/region"
@@ -193,6 +194,22 @@ func (n *Set) ways(ctx context.Context) ways {
 	return out
 }
 
+// RegionRTTs gives the shortest measured round trip for each pair of regions with live servers, in both orders. A
+// region is 0 away from itself.
+func (n *Set) RegionRTTs(ctx context.Context) map[[2]string]time.Duration {
+	measured, alive := n.ways(ctx), n.Members.Topology().Alive()
+	out := map[[2]string]time.Duration{}
+	for _, a := range alive {
+		for _, b := range alive {
+			rtt, ok := measured[a.ID][b.ID]
+			if least, seen := out[[2]string{a.Region, b.Region}]; ok && (!seen || rtt < least) {
+				out[[2]string{a.Region, b.Region}], out[[2]string{b.Region, a.Region}] = rtt, rtt
+			}
+		}
+	}
+	return out
+}
+
 // waysHere gives the round trips from this server to those it has measured.
 func (n *Set) waysHere() map[string]time.Duration {
 	t, out := n.Members.Topology(), map[string]time.Duration{}
@@ -215,5 +232,8 @@ func (n *Set) handLeadership(ctx context.Context, d *Replica, to, why string) {
 		return
 	}
 	m, _ := n.Members.Topology().Member(to)
+	n.Events.Add(catalog.Event{
+		Kind: catalog.EventElection, Database: d.Def.Name, Server: m.Name, Message: "leadership goes to " + m.Name + ": " + why,
+	})
 	n.Log.Info("leadership was handed over", "database", d.Def.Name, "to", m.Name, "region", m.Region, "why", why)
 }

@@ -67,7 +67,7 @@ func (n *Set) opKnownLeader(_ context.Context, req peer.Request) (any, error) {
 
 func (n *Set) opReachableLeader(ctx context.Context, req peer.Request) (any, error) {
 	if d := n.Get(req.Database); d != nil {
-		return n.ReachedLeader(ctx, &d.Def), nil
+		return n.ReachedLeader(ctx, d.Placement()), nil
 	}
 	return "", nil
 }

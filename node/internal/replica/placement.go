@@ -245,3 +245,13 @@ func (d *Replica) caughtUp(ctx context.Context, server string) bool {
 	s, ok := st[d.Def.ID]
 	return ok && s.Applied+CatchUpMax >= applied && d.Group.Replicating(server, CatchUpMax+d.Store.Applied().Index-applied)
 }
+
+// Placement returns the database as the catalog has it now. Def is from when the replica was opened, and all the
+// primaries it names may have been replaced since.
+func (d *Replica) Placement() *catalog.Database {
+	state, _ := d.n.Catalog.State()
+	if now := state.Database(d.Def.Name); now != nil && now.ID == d.Def.ID {
+		return now
+	}
+	return &d.Def
+}

@@ -56,7 +56,7 @@ func (r reservations) call(ctx context.Context, op string, about commit.Reservat
 	if d.n.FormatLevel() < replication.Level2 {
 		return replication.ErrFormatLevel
 	}
-	leader := d.n.LeaderOf(ctx, &d.Def)
+	leader := d.n.LeaderOf(ctx, d.Placement())
 	if leader == "" || leader == d.n.ID {
 		return failure.ErrNoLeader
 	}

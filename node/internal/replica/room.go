@@ -82,7 +82,7 @@ func (n *Set) makeWayIn(ctx context.Context, database string, g *consensus.Group
 	if !g.IsLeader() {
 		return
 	}
-	for _, id := range g.Members() {
+	for _, id := range g.Voters() {
 		if id == n.ID {
 			continue
 		}
@@ -102,7 +102,7 @@ func (n *Set) makeWayIn(ctx context.Context, database string, g *consensus.Group
 // fullForGood tells whether err means that the leader has no room, and that no
 // other is to be waited for by one who has looked for a leader since began.
 func (d *Replica) fullForGood(err error, began time.Time) bool {
-	return errors.Is(err, room.ErrFull) && (len(d.Def.Voters) == 1 || time.Since(began) > leaderPatience)
+	return errors.Is(err, room.ErrFull) && (len(d.Placement().Voters) == 1 || time.Since(began) > leaderPatience)
 }
 
 // WaitApplied waits until a copy on this server has applied an index. While the disk has

@@ -21,7 +21,7 @@ const settlePause = 250 * time.Millisecond
 // When this server does not reach the leader it asks all others, any of which may.
 func (d *Replica) settle(ctx context.Context, id graphstore.CommitID, began time.Time) (applied commit.Applied, _ error) {
 	for ; ; d.forgetLeader() {
-		index, err := d.n.resolve(ctx, &d.Def, id.Append(nil))
+		index, err := d.n.resolve(ctx, d.Placement(), id.Append(nil))
 		elsewhere := errors.Is(err, failure.ErrNoLeader)
 		if elsewhere {
 			index, err = d.resolveElsewhere(ctx, id.Append(nil))
@@ -35,7 +35,7 @@ func (d *Replica) settle(ctx context.Context, id graphstore.CommitID, began time
 				return applied, nil
 			}
 			return applied, d.AwaitOwn(ctx, index)
-		case err == nil && elsewhere && d.n.ReachedLeader(ctx, &d.Def) == "":
+		case err == nil && elsewhere && d.n.ReachedLeader(ctx, d.Placement()) == "":
 			return applied, failure.ErrNoLeader
 		case err == nil:
 			return applied, graphstore.ErrConflict // surely not applied: the transaction may be run again
@@ -117,7 +117,7 @@ func (d *Replica) resolveElsewhere(ctx context.Context, id []byte) (uint64, erro
 // a small question either, until stop is called: the way to it may be cut.
 func (d *Replica) whileReached(ctx context.Context, leader string, cancel func()) (stop func() bool) {
 	return time.AfterFunc(leadsTimeout, func() {
-		for d.n.leads(ctx, leader, &d.Def) {
+		for d.n.leads(ctx, leader, d.Placement()) {
 			if !local.Sleep(ctx, leadsTimeout) {
 				return
 			}

@@ -19,6 +19,8 @@ type Status struct {
 	Term    uint64 `json:"term"` // of a primary
 	Halted  bool   `json:"halted,omitempty"`
 
+	Voters []string `json:"voters,omitempty"` // of the group, from its leader
+
 	Copying replication.CopyProgress `json:"copying,omitzero"`
 
 	// Unopened says, beside the system database, which copies could not be opened, and why.
@@ -42,7 +44,9 @@ func (n *Set) LocalStatus() map[string]Status {
 			s.Status = "deallocating"
 		}
 		if d.Group != nil {
-			s.Term, s.Leader = d.Group.LeaderReady()
+			if s.Term, s.Leader = d.Group.LeaderReady(); s.Leader {
+				s.Voters = d.Group.Voters()
+			}
 		}
 		if d.Feed != nil {
 			s.Lag, s.Halted = d.Feed.Lag().Entries, d.halt.on()
@@ -53,7 +57,9 @@ func (n *Set) LocalStatus() map[string]Status {
 	sys := Status{Status: "online", Applied: n.Catalog.Applied().Index, Unopened: maps.Clone(n.unopened)}
 	if g != nil {
 		sys.Term = g.Term()
-		_, sys.Leader = g.LeaderReady()
+		if _, sys.Leader = g.LeaderReady(); sys.Leader {
+			sys.Voters = g.Voters()
+		}
 	}
 	out[local.SystemGroup] = sys
 	return out
@@ -101,4 +107,14 @@ func (n *Set) Silent(ctx context.Context, s *catalog.State) []string {
 		}
 	}
 	return out
+}
+
+// LeaderStatus picks from the result of Statuses what the leader of the highest term says; zero when none answered.
+func LeaderStatus(statuses map[string]map[string]Status, database string) (leader Status) {
+	for _, replicas := range statuses {
+		if s := replicas[database]; s.Leader && s.Term > leader.Term {
+			leader = s
+		}
+	}
+	return leader
 }

@@ -37,7 +37,7 @@ var errForwardLater = errors.New("the leader did not take the statement")
 // always older than those of the leader's own clients, would otherwise lose
 // every race for a contended node.
 func (n *Manager) forward(d *replica.Replica, j *job) (*bufferedResult, error) {
-	leader := n.Replicas.LeaderOf(j.t.ctx, &d.Def)
+	leader := n.Replicas.LeaderOf(j.t.ctx, d.Placement())
 	m, ok := n.Members.Topology().Member(leader)
 	if !ok || leader == n.ID || j.prepared.Profiled() { // a profile tells of the server asked
 		return nil, errForwardLater

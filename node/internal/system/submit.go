@@ -16,8 +16,8 @@ import (
 	"graticule/replication/consensus"
 )
 
-func (n *Database) NewDatabase(s *catalog.State, name string, primaries, secondaries int) (*catalog.Database, error) {
-	d := &catalog.Database{ID: local.NewUUID(), Name: strings.ToLower(name), Incarnation: uint64(time.Now().UnixNano()), Primaries: primaries, Secondaries: secondaries}
+func (n *Database) NewDatabase(s *catalog.State, name string, primaries, secondaries int, policy catalog.Policy) (*catalog.Database, error) {
+	d := &catalog.Database{ID: local.NewUUID(), Name: strings.ToLower(name), Incarnation: uint64(time.Now().UnixNano()), Primaries: primaries, Secondaries: secondaries, Policy: policy}
 	var err error
 	if d.Voters, d.Readers, err = s.Allocate(d, primaries, secondaries, n.Unavailable(s)...); err != nil {
 		return nil, err

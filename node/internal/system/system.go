@@ -76,7 +76,8 @@ func (n *Database) followSystem(group *errgroup.Group, work context.Context) {
 
 // openSystemGroup opens the group, and founds it with the voters, if there are any.
 func (n *Database) openSystemGroup(voters []string) error {
-	g, err := consensus.Open(consensus.Config{Group: local.SystemGroup, Server: n.ID, Log: n.Logs, Dir: n.Path("system", "snapshots"), Machine: n.Catalog, Network: n.Peers.RaftNetwork(local.SystemGroup), Heartbeats: n.Heartbeats, RTT: n.Peers.WorstRTT(), Distance: n.Peers.WorstRTT, Logger: n.Log})
+	elected := func() { n.RecordElection(local.SystemGroup, n.Group()) }
+	g, err := consensus.Open(consensus.Config{Ready: elected, Group: local.SystemGroup, Server: n.ID, Log: n.Logs, Dir: n.Path("system", "snapshots"), Machine: n.Catalog, Network: n.Peers.RaftNetwork(local.SystemGroup), Heartbeats: n.Heartbeats, RTT: n.Peers.WorstRTT(), Distance: n.Peers.WorstRTT, Logger: n.Log})
 	if err != nil {
 		return err
 	}

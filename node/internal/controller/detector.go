@@ -1,0 +1,72 @@
+package controller
+
+import (
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"graticule/catalog"
+)
+
+const (
+	// A returned server gets no replica for one grace period per recent loss, up to holdDownMax of them. Its losses
+	// are forgotten once it has been up for forgetAfter grace periods.
+	holdDownMax = 4
+	forgetAfter = 10
+)
+
+// detector turns gossip's view of the moment into catalog.Liveness. It has no clock: time counts only as the caller
+// adds it. The zero value is ready.
+type detector struct {
+	mu      sync.Mutex
+	servers map[string]*outage // only those that are down, or were recently
+}
+
+type outage struct {
+	down   bool
+	lasted time.Duration // in the present state
+	losses int           // outages that outlasted the grace period
+}
+
+// observe notes which servers are down, elapsed after the previous call.
+func (d *detector) observe(down []string, elapsed, grace time.Duration) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.servers == nil {
+		d.servers = map[string]*outage{}
+	}
+	for id, o := range d.servers {
+		o.lasted += elapsed
+		if o.down != slices.Contains(down, id) {
+			if o.down && o.lasted >= grace {
+				o.losses++
+			}
+			o.down, o.lasted = !o.down, 0
+		}
+	}
+	for _, id := range down {
+		if d.servers[id] == nil {
+			d.servers[id] = &outage{down: true}
+		}
+	}
+	maps.DeleteFunc(d.servers, func(_ string, o *outage) bool { return !o.down && o.lasted/forgetAfter >= grace })
+}
+
+// liveness lists the servers that are not stable. With a negative grace period none is ever lost or held down.
+func (d *detector) liveness(grace time.Duration) map[string]catalog.Liveness {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	out := map[string]catalog.Liveness{}
+	for id, o := range d.servers {
+		switch {
+		case o.down && grace > 0 && o.lasted >= grace:
+			out[id] = catalog.Lost
+		case o.down:
+			out[id] = catalog.Down
+		case o.lasted/time.Duration(min(max(o.losses, 1), holdDownMax)) < grace:
+			out[id] = catalog.Returned
+		}
+	}
+	return out
+}
