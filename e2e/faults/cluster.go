@@ -83,8 +83,10 @@ func withCluster(ctx context.Context, o options, regions []int, test func(*clust
 	})
 	for i, s := range c.servers {
 		s.command = c.command(s, regions[i], seeds)
-		if err := s.start(); err != nil {
-			return err
+		if i < len(c.servers)-o.unstarted {
+			if err := s.start(); err != nil {
+				return err
+			}
 		}
 		defer func() { err = errors.Join(err, s.kill()) }()
 		if s.driver, err = connect("bolt", s.bolt); err != nil {
@@ -94,7 +96,7 @@ func withCluster(ctx context.Context, o options, regions []int, test func(*clust
 	if c.routed, err = connect("neo4j", routers...); err != nil {
 		return err
 	}
-	if err := setTopology(ctx, c.routed, o.voters, len(regions)-o.voters); err != nil {
+	if err := setTopology(ctx, c.routed, o.voters, len(regions)-o.voters-o.spares); err != nil {
 		return err
 	}
 	return test(c)
@@ -103,7 +105,7 @@ func withCluster(ctx context.Context, o options, regions []int, test func(*clust
 func (o options) address(offset int) string { return fmt.Sprintf("127.0.0.1:%d", o.port+offset) }
 
 func (c *cluster) command(s *server, region int, seeds []string) []string {
-	command := []string{c.binary, "server", "--data", filepath.Join(c.dir, fmt.Sprint(s.index))}
+	command := []string{c.binary, "server", "--data", c.data(s)}
 	mode := "PRIMARY"
 	if s.index >= c.voters {
 		mode = "SECONDARY"
@@ -127,8 +129,13 @@ func (c *cluster) command(s *server, region int, seeds []string) []string {
 	} {
 		command = append(command, "--set", fmt.Sprintf("%s=%v", name, value))
 	}
+	for _, setting := range c.settings {
+		command = append(command, "--set", setting)
+	}
 	return command
 }
+
+func (c *cluster) data(s *server) string { return filepath.Join(c.dir, fmt.Sprint(s.index)) }
 
 // spread places n servers in three regions in turn.
 func spread(n int) (regions []int) {

@@ -18,6 +18,10 @@ type options struct {
 	seed                              uint64
 	faults, transactions, leaderReads int64
 	wan                               bool
+
+	settings  []string // override those of every server
+	spares    int      // servers without a replica
+	unstarted int      // the last servers, which the scenario starts
 }
 
 func main() {
@@ -45,6 +49,7 @@ func main() {
 func run(o options, names []string, timeout time.Duration) (err error) {
 	scenarios := map[string]func(context.Context, options) error{
 		"history": checkHistory, "reads": checkReads, "slow-copy": checkSlowCopy, "catch-up": checkCatchUp,
+		"region-loss": checkRegionLoss, "churn": checkChurn,
 	}
 	if len(names) == 0 {
 		return errors.New("name a scenario; see docs/fault-testing.md")
