@@ -104,8 +104,11 @@ type Config struct {
 	BlockedNets        []netip.Prefix // networks that LOAD CSV does not fetch from
 
 	QueryLog QueryLog
-	Settings []Setting // everything as given, for SHOW SETTINGS
-	Logger   *slog.Logger
+
+	// SlowTraceThreshold is the duration from which an unsampled transaction keeps a trace; 0 means 500 ms.
+	SlowTraceThreshold time.Duration
+	Settings           []Setting // everything as given, for SHOW SETTINGS
+	Logger             *slog.Logger
 }
 
 // Address is where a server listens and what it tells others to dial.

@@ -43,6 +43,16 @@ var httpAccessRules = map[string]struct {
 	"/db/{database}/query/v2/":  {dataReaders, false, []string{"POST /db/vault/query/v2/tx"}},
 	"/db/{database}/tx":         {dataReaders, false, []string{"POST /db/vault/tx"}},
 	"/db/{database}/tx/":        {dataReaders, false, []string{"POST /db/vault/tx/commit"}},
+
+	"GET /console/assets/{file}":    {allCallers, false, []string{"GET /console/assets/licenses.txt"}},
+	"GET /console/api/session":      {validUsers + " expired", false, []string{"GET /console/api/session"}},
+	"GET /console/api/traces":       {validUsers, false, []string{"GET /console/api/traces"}},
+	"GET /console/api/spans":        {validUsers, false, []string{"GET /console/api/spans"}},
+	"GET /console/api/latency":      {validUsers, false, []string{"GET /console/api/latency"}},
+	"GET /console/api/statements":   {validUsers, false, []string{"GET /console/api/statements"}},
+	"GET /console/api/transactions": {validUsers, false, []string{"GET /console/api/transactions"}},
+	"GET /console/api/round-trips":  {"neo4j restricted operator", false, []string{"GET /console/api/round-trips"}},
+	"POST /console/api/terminate":   {validUsers, false, []string{"POST /console/api/terminate"}},
 }
 
 // requestAs sends "METHOD /path" to the first server, under a host name if one is given.

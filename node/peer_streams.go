@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"graticule/node/internal/consoleapi"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
 	"graticule/node/internal/peerauth"
@@ -103,5 +104,6 @@ func (n *Node) peerOperations() peer.Operations {
 	ops.Handle("built-in-key", peerauth.Joiners, n.opAcceptsBuiltInKey)
 	ops.Handle("run", peerauth.Members, n.sessions.RunFor)
 	ops.Handle("trace", peerauth.Members, n.http.OpTrace)
+	ops.Handle(consoleapi.Operation, peerauth.Members, n.http.ConsoleAPI.Inspect)
 	return ops
 }

@@ -11,7 +11,10 @@ import (
 // openTraces sets tracing up.
 func (n *Node) openTraces() (func(), error) {
 	var err error
-	n.local.Traces, err = telemetry.New(context.Background(), telemetry.Config{Server: n.local.ID, Name: n.local.Name(), Region: n.cfg.Region, Zone: n.cfg.Zone, Version: local.Version, Failure: traced, Logger: n.local.Log})
+	n.local.Traces, err = telemetry.New(context.Background(), telemetry.Config{
+		Server: n.local.ID, Name: n.local.Name(), Region: n.cfg.Region, Zone: n.cfg.Zone, Version: local.Version,
+		Failure: traced, Logger: n.local.Log, IgnoreInvalid: true, SlowThreshold: n.cfg.SlowTraceThreshold,
+	})
 	if err != nil {
 		return nil, err
 	}

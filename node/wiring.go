@@ -1,14 +1,17 @@
 package node
 
 import (
+	"graticule/console"
 	"graticule/node/internal/admin"
 	"graticule/node/internal/auth"
+	"graticule/node/internal/consoleapi"
 	"graticule/node/internal/controller"
 	"graticule/node/internal/httpapi"
 	"graticule/node/internal/peer"
 	"graticule/node/internal/replica"
 	"graticule/node/internal/session"
 	"graticule/node/internal/system"
+	"graticule/queryapi"
 	"time"
 )
 
@@ -131,6 +134,15 @@ func (n *Node) wire() {
 		System:         &n.system,
 		Replicas:       &n.replicas,
 		MetricsHandler: n.metricsHandler,
+		Console:        console.New(console.Config{NoAuth: cfg.NoAuth, Fallback: queryapi.Console}),
+		ConsoleAPI: &consoleapi.Service{
+			Resources: &n.local,
+			Peers:     &n.peers,
+			Auth:      &n.auth,
+			Sessions:  &n.sessions,
+			Region:    cfg.Region,
+			NoAuth:    cfg.NoAuth,
+		},
 		Config: httpapi.Config{
 			BoltAdvertised: cfg.Bolt.Advertised,
 			HTTPAdvertised: cfg.HTTP.Advertised,

@@ -45,7 +45,8 @@ function Shell({ toggleTheme }: { toggleTheme: () => void }) {
   useEffect(() => {
     if (session?.passwordChangeRequired) logOut();
   }, [session]);
-  if (!session) return error ? <Failure error={error} /> : <Empty title="Connecting…" />;
+  if (!session || session.passwordChangeRequired)
+    return error ? <Failure error={error} /> : <Empty title="Connecting…" />;
   distinct(session.servers.map((s) => s.region)).forEach(regionColor); // the same colours on every server and visit
 
   return (

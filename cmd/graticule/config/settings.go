@@ -95,6 +95,7 @@ func settings() []setting {
 		{"db.transaction.timeout", "0s", "Longest a transaction may run; 0 means no limit.", duration(func(c *node.Config) *time.Duration { return &c.TransactionTimeout }).whileRunning()},
 		{"db.transaction.bookmark_ready_timeout", "30s", "Longest a transaction waits for its bookmarks.", duration(func(c *node.Config) *time.Duration { return &c.BookmarkTimeout }).whileRunning()},
 		{"db.lock.acquisition.timeout", "0s", "Longest a writer waits for another; 0 means as long as it may run.", duration(func(c *node.Config) *time.Duration { return &c.LockTimeout }).whileRunning()},
+		{"server.tracing.slow_threshold", "500ms", "Transactions that take this long keep a trace even if they were not sampled.", duration(func(c *node.Config) *time.Duration { return &c.SlowTraceThreshold })},
 		{"db.logs.query.enabled", "OFF", "INFO logs the statements of clients when they end, VERBOSE also when they begin, OFF none.", kind{valid: "One of [OFF, INFO, VERBOSE].", read: queryLog}.whileRunning()},
 		{"db.logs.query.threshold", "0s", "Only those that took as long are logged.", duration(func(c *node.Config) *time.Duration { return &c.QueryLog.Threshold }).whileRunning()},
 		{"db.logs.query.parameter_logging_enabled", "true", "Whether they are logged with their parameters.", boolean(func(c *node.Config) *bool { return &c.QueryLog.Parameters }).whileRunning()},

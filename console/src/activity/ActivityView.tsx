@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
-import { api, type Job, type Session, type Transaction } from "../api/console";
+import { api, type Session } from "../api/console";
+import { readRecords } from "../api/cypher";
 import { asApiError } from "../api/http";
 import { Cypher } from "../query/Cypher";
 import { count, duration } from "../ui/format";
@@ -24,7 +25,7 @@ export function ActivityView({ session }: { session: Session }) {
         />
       </header>
       <Transactions database={database} />
-      <Jobs database={database} />
+      {session.home !== "system" && <Jobs database={database} home={session.home} />}
       <Statements database={database} />
     </div>
   );
@@ -36,9 +37,9 @@ function Transactions({ database }: Props) {
     <Card title="Running transactions">
       <Listing of={running} empty={<Empty title="No transaction is running" />}>
         {(items) => (
-          <Table columns={["Statement", "Status", ...WORK_COLUMNS]}>
+          <Table columns={["Statement", "Status", "Elapsed", "Database", "User", "Server", "Action"]}>
             {items.map((t) => (
-              <tr key={t.serverId + t.id}>
+              <tr key={t.server + t.id}>
                 <td class="fill">
                   <Cypher text={t.statement} />
                   <small>{t.id}</small>
@@ -46,7 +47,13 @@ function Transactions({ database }: Props) {
                 <td>
                   <Badge tone={t.status === "Running" ? "good" : "warn"}>{t.status}</Badge>
                 </td>
-                <WorkCells kind="transactions" work={t} onTerminated={running.refresh} />
+                <td>{duration(t.elapsedMillis)}</td>
+                <td>{t.database}</td>
+                <td>{t.user}</td>
+                <td>
+                  <Region name={t.region}>{t.server}</Region>
+                </td>
+                <TerminateCell server={t.server} id={t.id} onDone={running.refresh} />
               </tr>
             ))}
           </Table>
@@ -56,24 +63,40 @@ function Transactions({ database }: Props) {
   );
 }
 
-function Jobs({ database }: Props) {
-  const jobs = usePoll(() => api.jobs({ database }), 2000, database);
+/** A row of gds.listProgress(), which covers all servers and databases. */
+type Job = Record<
+  "jobId" | "taskName" | "progress" | "status" | "elapsedTime" | "username" | "server" | "transactionId",
+  string
+>;
+
+function Jobs({ database, home }: Props & { home: string }) {
+  async function load() {
+    const all = await readRecords<Job>(home, "CALL gds.listProgress()");
+    return { items: all.filter((job) => !database || job.transactionId.startsWith(`${database}-transaction-`)) };
+  }
+  const jobs = usePoll(load, 2000, database);
   return (
     <Card title="Analytics jobs">
       <Listing of={jobs} empty={<Empty title="No job is running">Graph algorithms show their progress here.</Empty>}>
         {(items) => (
-          <Table columns={["Task", "Progress", ...WORK_COLUMNS]}>
+          <Table columns={["Task", "Progress", "Elapsed", "User", "Server", "Action"]}>
             {items.map((job) => (
-              <tr key={job.serverId + job.id}>
-                <td class="fill">{job.task}</td>
+              <tr key={job.server + job.jobId}>
+                <td class="fill">
+                  <Cypher text={job.taskName} />
+                  <small>{job.transactionId}</small>
+                </td>
                 <td>
-                  {job.progress < 0 ? (
-                    <progress />
+                  {job.status === "PENDING" ? (
+                    <Badge>Queued</Badge>
                   ) : (
-                    <Meter share={job.progress}>{Math.floor(100 * job.progress)} %</Meter>
+                    <Meter share={parseFloat(job.progress) / 100}>{job.progress}</Meter>
                   )}
                 </td>
-                <WorkCells kind="jobs" work={job} onTerminated={jobs.refresh} />
+                <td>{job.elapsedTime}</td>
+                <td>{job.username}</td>
+                <td>{job.server}</td>
+                <TerminateCell server={job.server} id={job.transactionId} onDone={jobs.refresh} />
               </tr>
             ))}
           </Table>
@@ -83,36 +106,20 @@ function Jobs({ database }: Props) {
   );
 }
 
-const WORK_COLUMNS = ["Elapsed", "Database", "User", "Server", "Action"];
-
-interface WorkProps {
-  kind: "transactions" | "jobs";
-  work: Transaction | Job;
-  onTerminated: () => void;
-}
-
-function WorkCells({ kind, work, onTerminated }: WorkProps) {
+function TerminateCell({ server, id, onDone }: { server: string; id: string; onDone: () => void }) {
   const [confirming, setConfirming] = useState(false);
   const [error, setError] = useState("");
   function click() {
     setConfirming(!confirming);
-    if (confirming) api.terminate(kind, work).then(onTerminated, (e) => setError(asApiError(e).message));
+    if (confirming) api.terminate(server, id).then(onDone, (e) => setError(asApiError(e).message));
   }
   return (
-    <>
-      <td>{duration(work.elapsedMillis)}</td>
-      <td>{work.database}</td>
-      <td>{work.user}</td>
-      <td>
-        <Region name={work.region}>{work.server}</Region>
-      </td>
-      <td>
-        <button class={confirming ? "bad" : ""} onClick={click} onBlur={() => setConfirming(false)}>
-          {confirming ? "Confirm" : "Terminate"}
-        </button>
-        {error && <Notice tone="bad">{error}</Notice>}
-      </td>
-    </>
+    <td>
+      <button class={confirming ? "bad" : ""} onClick={click} onBlur={() => setConfirming(false)}>
+        {confirming ? "Confirm" : "Terminate"}
+      </button>
+      {error && <Notice tone="bad">{error}</Notice>}
+    </td>
   );
 }
 

@@ -22,8 +22,13 @@ export interface Server {
   alive: boolean;
   bolt: string;
   url: string;
-  /** Milliseconds by server id. */
-  roundTrips: Record<string, number>;
+}
+
+/** Between two servers, by id. */
+export interface RoundTrip {
+  from: string;
+  to: string;
+  millis: number;
 }
 
 export interface Origin {
@@ -52,23 +57,11 @@ export interface StageLatency extends Origin {
 }
 
 export interface Transaction extends Origin {
-  serverId: string;
   id: string;
   database: string;
   user: string;
   statement: string;
   status: string;
-  elapsedMillis: number;
-}
-
-export interface Job extends Origin {
-  serverId: string;
-  id: string;
-  database: string;
-  user: string;
-  task: string;
-  /** From 0 to 1; negative if unknown. */
-  progress: number;
   elapsedMillis: number;
 }
 
@@ -102,7 +95,10 @@ export const api = {
   latency: (filter: Filter) => gather<StageLatency>("latency", filter),
   statements: (filter: Filter) => gather<StatementStats>("statements", filter),
   transactions: (filter: Filter) => gather<Transaction>("transactions", filter),
-  jobs: (filter: Filter) => gather<Job>("jobs", filter),
-  terminate: (kind: "transactions" | "jobs", { serverId, id }: Transaction | Job) =>
-    request(`/console/api/${kind}/terminate`, { body: JSON.stringify({ serverId, id }) }),
+  roundTrips: () => gather<RoundTrip>("round-trips"),
+  async terminate(server: string, id: string) {
+    const path = `/console/api/terminate?${new URLSearchParams({ server, id })}`;
+    const { body } = await request<{ terminated: boolean }>(path, { body: "{}" });
+    if (!body.terminated) throw new Error("It has ended, or you may not terminate it.");
+  },
 };

@@ -27,7 +27,7 @@ export type Value =
   | { $type: "Node"; _value: GraphNode }
   | { $type: "Relationship"; _value: Relationship };
 
-/** Quotes a name for Cypher, which reads \u0060 as a backtick even between backticks. */
+/** Quotes a name for Cypher, which reads \u escapes even between backticks. */
 export function identifier(name: string): string {
   if (/^[A-Za-z_]\w*$/.test(name)) return name;
   return "`" + name.replaceAll("\\u", "\\u005Cu").replaceAll("`", "``") + "`";

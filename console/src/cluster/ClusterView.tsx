@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { api, type Server, type Session } from "../api/console";
+import { api, type Session } from "../api/console";
 import { clock, distinct, duration, plural, regionName } from "../ui/format";
 import { usePoll } from "../ui/hooks";
 import { Badge, Card, Empty, Listing, named, Notice, Region, Select, Stat, Table } from "../ui/widgets";
@@ -10,6 +10,7 @@ import {
   roundTrip,
   SURVIVES,
   type Replica,
+  type Server,
   type Survivability,
 } from "./state";
 import { Topology } from "./Topology";
@@ -21,9 +22,14 @@ export function ClusterView({ session }: { session: Session }) {
   const privileged = session.servers.length > 0;
   const replicas = usePoll(loadReplicas, 700);
   const survival = usePoll(async () => (privileged ? (await loadSurvivability()).items : []), 2000).data ?? [];
+  const trips = usePoll(async () => (privileged ? (await api.roundTrips()).items : []), 3000).data ?? [];
   // A server stops answering SHOW DATABASES seconds before gossip declares it failed.
   const silent = new Set(replicas.data?.items.filter((r) => r.currentStatus === "unknown").map((r) => r.serverID));
-  const servers = session.servers.map((s) => ({ ...s, alive: s.alive && !silent.has(s.id) }));
+  const servers = session.servers.map((s) => ({
+    ...s,
+    alive: s.alive && !silent.has(s.id),
+    roundTrips: trips.filter((t) => t.from === s.id),
+  }));
   return (
     <div class="page">
       <header class="row">

@@ -1,10 +1,10 @@
 import { Crown, Database, Eye, ServerOff } from "lucide-preact";
-import type { Server, StageLatency } from "../api/console";
+import type { StageLatency } from "../api/console";
 import { STATISTICS } from "../traces/LatencyChart";
 import { regionColor } from "../ui/colors";
 import { distinct, duration, plural } from "../ui/format";
 import { Badge, Region } from "../ui/widgets";
-import { copyProgress, roundTrip, type Replica } from "./state";
+import { copyProgress, roundTrip, type Replica, type Server } from "./state";
 
 /** With more regions the cards wrap, and only the table shows round trips. */
 const LINKED_REGIONS = 4;
@@ -21,7 +21,7 @@ export function Topology({ servers, replicas, delays, leader }: Props) {
   const regions = distinct(servers.map((s) => s.region));
   return (
     <div class="topology">
-      {regions.length > 1 && regions.length <= LINKED_REGIONS && (
+      {servers.some((s) => s.roundTrips.length > 0) && regions.length > 1 && regions.length <= LINKED_REGIONS && (
         <Links regions={regions} servers={servers} leader={leader} />
       )}
       <div class="regions">

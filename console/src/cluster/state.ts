@@ -1,5 +1,9 @@
-import type { Server } from "../api/console";
+import type { RoundTrip, Server as Member } from "../api/console";
 import { readRecords } from "../api/cypher";
+
+export interface Server extends Member {
+  roundTrips: RoundTrip[];
+}
 
 /** A row of SHOW DATABASES. */
 export interface Replica {
@@ -45,7 +49,9 @@ export const loadEvents = () => list<ClusterEvent>("CALL dbms.cluster.events()")
 /** The shortest round trip in milliseconds between live servers of two regions. */
 export function roundTrip(servers: Server[], from: string, to: string): number | undefined {
   const live = (region: string) => servers.filter((s) => s.alive && s.region === region);
-  const samples = live(from).flatMap((a) => live(to).flatMap((b) => a.roundTrips[b.id] ?? []));
+  const samples = live(from).flatMap((a) =>
+    live(to).flatMap((b) => a.roundTrips.find((t) => t.to === b.id)?.millis ?? []),
+  );
   return samples.length ? Math.min(...samples) : undefined;
 }
 

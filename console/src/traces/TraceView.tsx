@@ -1,10 +1,9 @@
 import { ArrowLeft } from "lucide-preact";
 import type { Span } from "../api/console";
-import { ApiError } from "../api/http";
 import { Cypher } from "../query/Cypher";
 import { clock, distinct, duration, plural } from "../ui/format";
 import { usePoll } from "../ui/hooks";
-import { Badge, Empty, Failure, Listing, Notice, Stat } from "../ui/widgets";
+import { Badge, Empty, Listing, Notice, Stat } from "../ui/widgets";
 import { loadTrace } from "./cache";
 import { attribute, timelineOf } from "./timeline";
 import { Waterfall } from "./Waterfall";
@@ -46,7 +45,7 @@ function Trace({ spans }: { spans: Span[] }) {
           </small>
         </div>
       )}
-      {root?.error && <Failure error={new ApiError(attribute(root, "error.type"), root.error)} />}
+      {root?.error && <Notice tone="bad">{root.error}</Notice>}
       {attribute(root, "graticule.retained") && (
         <Notice>
           This transaction was not sampled. It was kept because it {root?.error ? "failed" : "was slow"}, without the

@@ -72,7 +72,12 @@ function Latency({ filter: { database = "", region = "" }, change }: Filtered) {
         options={Object.entries(STAGES).map(([key, [title]]) => [key as Stage, title])}
         onChange={setStage}
       />
-      <Segments label="Statistic" value={statistic} options={named<typeof statistic>(["Mean", "Max"])} onChange={setStatistic} />
+      <Segments
+        label="Statistic"
+        value={statistic}
+        options={named<typeof statistic>(["Mean", "Max"])}
+        onChange={setStatistic}
+      />
       <Select
         label="Period"
         value={window}

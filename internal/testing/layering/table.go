@@ -54,6 +54,7 @@ var places = []place{
 	{"node/guard", 6, 0},
 	{"node/internal/peerauth", 6, 0},
 	{"node/internal/clusterkey", 6, 0},
+	{"node/internal/querystats", 6, 0},
 	{"node/internal/redact", 6, 0},
 	{"node/internal/seedsource", 6, 0},
 	{"node/internal/consistency", 6, 0},
@@ -69,6 +70,7 @@ var places = []place{
 	{"node/internal/controller", 6, 80},
 	{"node/internal/admin", 6, 90},
 	{"node/internal/session", 6, 100},
+	{"node/internal/consoleapi", 6, 108},
 	{"node/internal/httpapi", 6, 110},
 	{"node", 6, 200},
 

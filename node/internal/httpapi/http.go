@@ -9,7 +9,6 @@ import (
 
 	"graticule/catalog"
 	"graticule/node/internal/local"
-	"graticule/queryapi"
 	"graticule/replication"
 	"graticule/replication/consensus"
 	"graticule/status"
@@ -19,7 +18,7 @@ import (
 func (n *Server) serveDiscovery(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Vary", "Accept")
 	if strings.Contains(r.Header.Get("Accept"), "text/html") { // a browser; drivers and load balancers ask for JSON or for anything
-		queryapi.Console(w, r)
+		n.Console.ServePage(w, r)
 		return
 	}
 	host := "http://" + n.Config.HTTPAdvertised

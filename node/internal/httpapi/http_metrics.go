@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promhttp"
 	dto "github.com/prometheus/client_model/go"
 )
 
@@ -34,6 +33,6 @@ func MetricsByPrivilege(all prometheus.Gatherer) http.Handler {
 			}
 			return slices.DeleteFunc(families, func(f *dto.MetricFamily) bool { return len(f.Metric) == 0 }), err
 		})
-		promhttp.HandlerFor(visible, promhttp.HandlerOpts{}).ServeHTTP(w, r)
+		serveMetrics(w, r, visible)
 	})
 }

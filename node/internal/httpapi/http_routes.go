@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
+	"slices"
 
 	"graticule/node/internal/auth"
 	"graticule/node/internal/failure"
@@ -31,7 +32,7 @@ func (n *Server) probeRoutes() []httpRoute {
 
 // Routes lists every route with its access rule.
 func (n *Server) Routes() []httpRoute {
-	return append(n.probeRoutes(), []httpRoute{
+	return slices.Concat(n.probeRoutes(), n.consoleRoutes(), []httpRoute{
 		{"GET /{$}", public, n.serveDiscovery},
 		{"GET /dbms/cluster/status", n.statusReaders(anyUser), n.allCopies}, // filtered by database
 		{"GET /metrics", n.users(anyUser), n.MetricsHandler().ServeHTTP},    // filtered by database
@@ -40,11 +41,11 @@ func (n *Server) Routes() []httpRoute {
 		{"POST /db/system/restore", n.users(mayRestoreSystem), n.restoreSystem},
 		{"GET /traces", n.users(mayReadTraces), n.listTraces},
 		{"GET /traces/{id}", n.users(mayReadTraces), n.showTrace},
-		{"/db/{database}/query/v2", n.perStatement, n.Query.ServeHTTP},
-		{"/db/{database}/query/v2/", n.perStatement, n.Query.ServeHTTP},
-		{"/db/{database}/tx", n.perStatement, n.Query.ServeHTTP},
-		{"/db/{database}/tx/", n.perStatement, n.Query.ServeHTTP},
-	}...)
+		{"/db/{database}/query/v2", n.perStatement, n.serveQuery},
+		{"/db/{database}/query/v2/", n.perStatement, n.serveQuery},
+		{"/db/{database}/tx", n.perStatement, n.serveQuery},
+		{"/db/{database}/tx/", n.perStatement, n.serveQuery},
+	})
 }
 
 // Handler serves httpRoutes.

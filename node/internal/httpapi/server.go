@@ -5,7 +5,9 @@ import (
 	"net/http"
 
 	"graticule/catalog"
+	"graticule/console"
 	"graticule/node/internal/auth"
+	"graticule/node/internal/consoleapi"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
 	"graticule/node/internal/replica"
@@ -27,6 +29,8 @@ type Deps struct {
 	Auth           Auth
 	System         System
 	Replicas       Replicas
+	Console        *console.Site
+	ConsoleAPI     *consoleapi.Service
 	MetricsHandler func() http.Handler
 	Config         Config
 }

@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"context"
 	"errors"
 	"time"
 
@@ -9,12 +10,14 @@ import (
 
 	"graticule/commit"
 	"graticule/node/internal/failure"
+	"graticule/node/internal/querystats"
 )
 
 // Metrics are the figures that are counted as things happen; those of the state
 // of the server are gathered when they are asked for.
 type Metrics struct {
 	Began      time.Time
+	Queries    *querystats.Table
 	Statements *prometheus.HistogramVec
 	commits    *prometheus.HistogramVec
 	refusals   *prometheus.CounterVec
@@ -32,7 +35,8 @@ var buckets = []float64{.0005, .001, .002, .005, .01, .02, .05, .1, .15, .2, .3,
 
 func NewMetrics() Metrics {
 	return Metrics{
-		Began: time.Now(),
+		Began:   time.Now(),
+		Queries: &querystats.Table{},
 		Statements: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name: "graticule_statement_seconds", Help: "Time from the start of a statement of a client of this server to its last row, for an auto-commit update to the end of its commit.", Buckets: append(buckets, 30, 60),
 		}, []string{"database"}),
@@ -68,7 +72,7 @@ func NewMetrics() Metrics {
 }
 
 // Committing measures a commit from now until the function it gives is called.
-func (m *Metrics) Committing(database string) func(*error) {
+func (m *Metrics) Committing(ctx context.Context, database string) func(*error) {
 	began := time.Now()
 	return func(err *error) {
 		if errors.Is(*err, commit.ErrReserved) { // it is sent again
@@ -78,7 +82,7 @@ func (m *Metrics) Committing(database string) func(*error) {
 			m.refusals.WithLabelValues(database, failure.Of(*err).Code).Inc()
 			return
 		}
-		m.commits.WithLabelValues(database).Observe(time.Since(began).Seconds())
+		Latency(ctx, m.commits.WithLabelValues(database), time.Since(began))
 	}
 }
 
@@ -86,6 +90,7 @@ func (m *Metrics) Committing(database string) func(*error) {
 // may be many of them.
 func (m *Metrics) Forget(database string) {
 	of := prometheus.Labels{"database": database}
+	m.Queries.Forget(database)
 	m.Statements.DeletePartialMatch(of)
 	m.commits.DeletePartialMatch(of)
 	m.refusals.DeletePartialMatch(of)

@@ -22,3 +22,16 @@ func WithSpan(ctx context.Context, ids []byte) context.Context {
 	}
 	return telemetry.Remote(ctx, [16]byte(ids), [8]byte(ids[16:]))
 }
+
+type traceparentKey struct{}
+
+// WithTraceparent carries the traceparent header of an HTTP request to its transaction.
+func WithTraceparent(ctx context.Context, header string) context.Context {
+	return context.WithValue(ctx, traceparentKey{}, header)
+}
+
+// Traceparent returns what WithTraceparent stored, or "".
+func Traceparent(ctx context.Context) string {
+	header, _ := ctx.Value(traceparentKey{}).(string)
+	return header
+}

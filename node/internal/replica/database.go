@@ -340,7 +340,7 @@ func (d *Replica) leaseHere(ctx context.Context, size []byte) (graphstore.Lease,
 // CommitTx brings c to the leader, settles unknown outcomes, and waits until
 // this copy has applied it.
 func (d *Replica) CommitTx(ctx context.Context, c *graphstore.Commit) (applied commit.Applied, err error) {
-	defer d.n.Metrics.Committing(d.Def.Name)(&err)
+	defer d.n.Metrics.Committing(ctx, d.Def.Name)(&err)
 	c.ID = graphstore.CommitID{Origin: d.origin, Sequence: d.n.CommitSequence.Add(1)}
 	for began := time.Now(); ; d.forgetLeader() {
 		applied, err = d.commitOnce(ctx, c)

@@ -22,12 +22,13 @@ const bufferedRows = 100_000
 // Run runs one auto-commit statement. One that reads streams; of one that writes
 // update.go tells.
 func (s *session) Run(ctx context.Context, cfg bolt.TxConfig, text string, params *graph.Map) (bolt.Result, error) {
-	ctx, root := s.trace(ctx, "bolt.run", cfg)
+	ctx, root := s.trace(ctx, autoCommitSpan, cfg)
 	p, err := s.n.prepare(ctx, text, s.likelyDatabase(cfg.Database))
 	if err != nil {
 		root.End(err)
 		return nil, err
 	}
+	root.note(p)
 	if name := s.n.graphOf(p); name != "" {
 		cfg.Database = name
 	}
@@ -65,6 +66,7 @@ func (s *session) Run(ctx context.Context, cfg bolt.TxConfig, text string, param
 			span.End(err)
 		}
 		_ = t.fails(err)
+		t.count(p, time.Since(t.began), 0, true)
 		t.end()
 		return nil, err
 	}
@@ -163,7 +165,7 @@ func (r *autoResult) finish() {
 		r.sum = summaryOf(r.cursor, r.t.def.Name, r.t.bookmark())
 		r.span.Number("db.response.returned_rows", r.cursor.Sent())
 		r.span.End(r.t.outcome())
-		r.t.ran(r.t.began)
+		r.t.ran(r.t.span.statement, r.t.began, r.cursor.Sent())
 	}
 	r.t.end()
 }

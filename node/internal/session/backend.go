@@ -51,6 +51,8 @@ type session struct {
 	info bolt.ConnInfo
 	user *catalog.User          // nil before login
 	name atomic.Pointer[string] // of the user, for others to read
+
+	lastSpan telemetry.Span // root of its latest transaction, for the query log
 }
 
 // Logon checks the credentials.
@@ -122,7 +124,7 @@ type tx struct {
 	draft    *admin.Draft         // of an explicit one: what it will change there
 	current  atomic.Pointer[statement]
 	others   routing.Bookmarks // given for other databases, to be handed on
-	span     telemetry.Span    // the root of its trace; ctx carries it
+	span     rootSpan          // the root of its trace; ctx carries it
 	failure  error             // that its client was told first
 	commits  atomic.Bool       // its commit is on its way
 	memory   exec.Account      // what it keeps
@@ -140,7 +142,7 @@ type tx struct {
 
 // begin starts a transaction: bookmarks first, then the snapshot. It ends with ctx.
 // A trace that ctx carries goes on in the transaction, which ends its root span.
-func (s *session) begin(ctx context.Context, cfg bolt.TxConfig, root telemetry.Span) (t *tx, err error) {
+func (s *session) begin(ctx context.Context, cfg bolt.TxConfig, root rootSpan) (t *tx, err error) {
 	defer func() {
 		if err != nil {
 			root.End(err)
@@ -162,6 +164,7 @@ func (s *session) begin(ctx context.Context, cfg bolt.TxConfig, root telemetry.S
 		return nil, err
 	}
 	root.Text("db.namespace", def.Name)
+	root.database = def.Name
 	t = &tx{s: s, n: s.n, cfg: cfg, def: def, write: !cfg.Read, began: time.Now(), span: root, grants: acting}
 	if def.ID != local.SystemGroup {
 		if t.copy = s.n.Replicas.Get(def.ID); t.copy == nil {
@@ -448,7 +451,10 @@ func (t *tx) commitIn(ctx context.Context) error {
 	defer t.commits.Store(false)
 	_, w := observe.StartWait(ctx, t.n.Traces, observe.ForCommit)
 	ctx, span := t.n.Traces.Start(ctx, "tx.commit")
+	span.Text(telemetry.KeyDatabase, t.def.Name)
+	t.span.commitFrom = time.Since(t.span.began)
 	applied, err := t.commitInTurn(ctx, c)
+	t.span.commitTo = time.Since(t.span.began)
 	span.End(err)
 	w.End(nil)
 	if t.position = applied.Position; err == nil && t.led {

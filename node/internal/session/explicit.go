@@ -17,7 +17,7 @@ import (
 
 // Begin starts an explicit transaction.
 func (s *session) Begin(ctx context.Context, cfg bolt.TxConfig) (bolt.Transaction, error) {
-	ctx, root := s.trace(ctx, "bolt.transaction", cfg)
+	ctx, root := s.trace(ctx, explicitSpan, cfg)
 	t, err := s.begin(ctx, cfg, root)
 	if err != nil {
 		return nil, err
@@ -48,6 +48,7 @@ func (t *tx) run(text string, params *graph.Map) (*txResult, error) {
 	if err != nil {
 		return nil, err
 	}
+	t.span.note(p)
 	if p.Alone() {
 		return nil, status.New(status.TransactionStartFailed, "50N42", "A query with 'CALL { ... } IN TRANSACTIONS' can only be executed in an implicit transaction, but tried to execute in an explicit transaction.")
 	}
@@ -64,11 +65,13 @@ func (t *tx) run(text string, params *graph.Map) (*txResult, error) {
 	r.span = t.executing(p)
 	if err := r.execute(); err != nil {
 		r.span.End(err)
+		t.count(p, time.Since(r.played.at), 0, true)
 		return nil, err
 	}
 	if p.Writes() && !p.Explain() && len(r.Columns()) == 0 { // as in update
 		if _, err := r.Fetch(t.ctx, -1, unseen); err != nil {
 			r.span.End(err)
+			t.count(p, time.Since(r.played.at), 0, true)
 			return nil, err
 		}
 	}
@@ -226,7 +229,7 @@ func (r *txResult) Discard(context.Context) error {
 func (r *txResult) Close(context.Context) error {
 	if !r.played.closed {
 		r.t.results--
-		r.t.ran(r.played.at)
+		r.t.ran(r.played.prepared, r.played.at, r.cursor.Sent())
 	}
 	r.played.closed, r.played.seen.counters = true, *r.cursor.Counters()
 	r.cursor.Close()

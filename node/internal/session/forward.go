@@ -125,7 +125,7 @@ func (n *Manager) RunFor(ctx context.Context, req peer.Request) (any, error) {
 	if err != nil {
 		return Forwarded{Failure: failure.Of(err)}, nil
 	}
-	t, err := s.begin(ctx, cfg, span)
+	t, err := s.begin(ctx, cfg, rootSpan{Span: span})
 	if err != nil {
 		return Forwarded{Failure: failure.Of(err)}, nil
 	}

@@ -98,6 +98,9 @@ func (r *loggedResult) end(err error) {
 	if err != nil {
 		more = append(more, "error", failure.Of(err).Code)
 	}
+	if span := r.session.lastSpan; span.Sampled() {
+		more = append(more, "trace_id", span.TraceID())
+	}
 	r.log("query", more...)
 }
 

@@ -2,27 +2,15 @@ package session
 
 import (
 	"context"
-	"net"
 	"time"
 
-	"graticule/bolt"
 	"graticule/cypher"
 	"graticule/cypher/parser"
 	"graticule/graph"
+	"graticule/node/internal/observe"
+	"graticule/node/internal/querystats"
 	"graticule/telemetry"
 )
-
-// trace begins the trace of a client's transaction, or goes on with the client's own.
-func (s *session) trace(ctx context.Context, name string, cfg bolt.TxConfig) (context.Context, telemetry.Span) {
-	ctx, root := s.n.Traces.Root(ctx, name, traceparent(cfg.Metadata))
-	if root.Sampled() {
-		root.Text("db.system.name", "graticule")
-		if host, _, err := net.SplitHostPort(s.info.Client); err == nil {
-			root.Text("client.address", host)
-		}
-	}
-	return ctx, root
-}
 
 // executing begins the span of a statement's run.
 func (t *tx) executing(p *cypher.Prepared) telemetry.Span {
@@ -61,8 +49,21 @@ func traceparent(metadata *graph.Map) string {
 }
 
 // ran measures a statement that has ended.
-func (t *tx) ran(began time.Time) {
-	t.n.Metrics.Statements.WithLabelValues(t.def.Name).Observe(time.Since(began).Seconds())
+func (t *tx) ran(p *cypher.Prepared, began time.Time, rows int64) {
+	took := time.Since(began)
+	observe.Latency(t.ctx, t.n.Metrics.Statements.WithLabelValues(t.def.Name), took)
+	t.count(p, took, rows, t.failure != nil)
+}
+
+// count adds an execution to the statement statistics.
+func (t *tx) count(p *cypher.Prepared, took time.Duration, rows int64, failed bool) {
+	if t.span.client == nil || t.span.hidden() {
+		return
+	}
+	t.n.Metrics.Queries.Record(querystats.Execution{
+		Database: accountedTo(p, t.def.Name), User: t.username(), Statement: p.Source(),
+		Took: took, Rows: rows, Failed: failed,
+	})
 }
 
 // watched tells whether anybody is told what the transaction waits for.

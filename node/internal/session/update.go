@@ -174,7 +174,13 @@ func (u *update) Fetch(ctx context.Context, limit int64, emit func([]graph.Value
 // over ends the transaction, whose client is told err if there is one.
 func (u *update) over(err error) {
 	_ = u.t.fails(err)
-	u.t.ran(u.t.began)
+	var rows int64
+	if u.t.open != nil {
+		rows = u.t.open.Sent()
+	} else if u.result != nil { // it was run again, in the lane
+		rows = int64(len(u.result.rows))
+	}
+	u.t.ran(u.prepared, u.t.began, rows)
 	u.t.end()
 }
 

@@ -1,0 +1,82 @@
+package consoleapi
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+	"strings"
+
+	"graticule/node/internal/auth"
+	"graticule/node/internal/failure"
+	"graticule/node/internal/local"
+	"graticule/node/internal/peer"
+	"graticule/node/internal/session"
+	"graticule/status"
+)
+
+// Service serves /console/api. Its fields are set once, before first use.
+type Service struct {
+	*local.Resources
+	Peers    Peers
+	Auth     Auth
+	Sessions Sessions
+	Region   string
+	NoAuth   bool
+}
+
+// Peers is the part of peer.RPC that this package calls.
+type Peers interface {
+	Call(ctx context.Context, server string, req peer.Request, out any) error
+}
+
+// Auth is the part of auth.Authenticator that this package calls.
+type Auth interface {
+	Grants(name string) (*auth.Grants, error)
+}
+
+// Sessions is the part of session.Manager that this package calls.
+type Sessions interface {
+	Activity(visible func(database, user string) bool) []session.Activity
+	Terminate(g *auth.Grants, id string) bool
+}
+
+// Endpoint computes the answer to an authenticated request.
+type Endpoint func(*http.Request, *auth.Grants) (any, error)
+
+// Handler serves an endpoint as JSON, with errors in the form of the Query API. It does not check the password.
+func (s *Service) Handler(endpoint Endpoint) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		var body any
+		g, err := s.grants(userOf(r))
+		if err == nil {
+			body, err = endpoint(r, g)
+		}
+		w.Header().Set("Content-Type", "application/json")
+		w.Header().Set("Cache-Control", "no-store")
+		if err != nil {
+			e, code := failure.Of(err), http.StatusServiceUnavailable
+			if strings.HasPrefix(e.Code, "Neo.ClientError") {
+				code = http.StatusBadRequest
+			}
+			w.WriteHeader(code)
+			body = map[string]any{"errors": []map[string]string{{"code": e.Code, "message": e.Message}}}
+		}
+		_ = json.NewEncoder(w).Encode(body) // the client may have gone
+	}
+}
+
+func userOf(r *http.Request) string {
+	user, _, _ := r.BasicAuth()
+	return user
+}
+
+func (s *Service) grants(user string) (*auth.Grants, error) {
+	if s.NoAuth {
+		return auth.Everything, nil
+	}
+	return s.Auth.Grants(user)
+}
+
+func invalid(format string, args ...any) error {
+	return status.New(status.RequestInvalid, "08N06", format, args...)
+}

@@ -1,0 +1,39 @@
+package httpapi
+
+import (
+	"net/http"
+	"net/url"
+
+	"graticule/node/internal/auth"
+	"graticule/node/internal/observe"
+)
+
+// consoleRoutes serve the web console. Its API filters every answer by the user's privileges.
+func (n *Server) consoleRoutes() []httpRoute {
+	api, users := n.ConsoleAPI, n.users(anyUser)
+	return []httpRoute{
+		{"GET /console/assets/{file}", public, n.Console.ServeAsset},
+		{"GET /console/api/session", n.evenIfExpired, api.Handler(api.Session)},
+		{"GET /console/api/traces", users, api.Handler(api.SearchTraces)},
+		{"GET /console/api/spans", users, api.Handler(api.Spans)},
+		{"GET /console/api/latency", users, api.Handler(api.Latency)},
+		{"GET /console/api/statements", users, api.Handler(api.Statements)},
+		{"GET /console/api/transactions", users, api.Handler(api.Transactions)},
+		{"GET /console/api/round-trips", n.users(mayShowServers), api.Handler(api.RoundTrips)},
+		{"POST /console/api/terminate", users, api.Handler(api.Terminate)},
+	}
+}
+
+func mayShowServers(g *auth.Grants, _ *http.Request) error { return g.DBMS("show_server") }
+
+// evenIfExpired admits all who can log in, including those who must change their password.
+func (n *Server) evenIfExpired(h http.Handler) http.Handler { return n.whenReady(n.Query.LoggedIn(h)) }
+
+// serveQuery serves the query APIs within the caller's trace, and names the server that answers.
+func (n *Server) serveQuery(w http.ResponseWriter, r *http.Request) {
+	if header := r.Header.Get("Traceparent"); header != "" {
+		r = r.WithContext(observe.WithTraceparent(r.Context(), header))
+	}
+	w.Header().Set("Graticule-Server", url.PathEscape(n.Name()))
+	n.Query.ServeHTTP(w, r)
+}
