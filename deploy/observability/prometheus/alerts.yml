@@ -1,0 +1,91 @@
+# Each alert has a runbook in docs/alerts.md and a test in alerts_test.yml.
+groups:
+  - name: graticule
+    rules:
+      - alert: GraticuleNoLeader
+        expr: sum by (database) (graticule_is_leader) == 0 or min by (database) (graticule_leader_silence_seconds) > 10
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.database }} has no leader and accepts no writes."
+          runbook: docs/alerts.md#graticulenoleader
+      - alert: GraticuleServerLost
+        expr: max(graticule_servers_alive) < max(max_over_time(graticule_servers_alive[1h]))
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A server that was alive within the last hour is gone."
+          runbook: docs/alerts.md#graticuleserverlost
+      - alert: GraticuleDatabaseFailed
+        expr: graticule_databases_failed > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot open one of its replicas."
+          runbook: docs/alerts.md#graticuledatabasefailed
+      - alert: GraticuleCopyBehind
+        expr: graticule_replication_lag_seconds > 10 or graticule_replication_silence_seconds > 10
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The secondary of {{ $labels.database }} on {{ $labels.instance }} is stale."
+          runbook: docs/alerts.md#graticulecopybehind
+      - alert: GraticuleDiskFull
+        expr: graticule_disk_full == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} refuses writes because its disk is full."
+          runbook: docs/alerts.md#graticulediskfull
+      - alert: GraticuleDiskFillsUp
+        expr: graticule_disk_free_bytes < 2e9 or predict_linear(graticule_disk_free_bytes[6h], 86400) < 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has under 2 GB free or will be full within a day."
+          runbook: docs/alerts.md#graticulediskfillsup
+      - alert: GraticuleDiskSlow
+        expr: histogram_quantile(0.99, sum by (le, instance) (rate(graticule_log_sync_seconds_bucket[5m]))) > 0.2
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The p99 log sync latency of {{ $labels.instance }} exceeds 200 ms."
+          runbook: docs/alerts.md#graticulediskslow
+      - alert: GraticuleCommitsSlow
+        expr: histogram_quantile(0.99, sum by (le, database) (rate(graticule_commit_seconds_bucket[5m]))) > 2
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The p99 commit latency of {{ $labels.database }} exceeds 2 s."
+          runbook: docs/alerts.md#graticulecommitsslow
+      - alert: GraticuleManyElections
+        expr: max by (database) (delta(graticule_raft_term[15m])) > 3
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.database }} had more than three elections in 15 minutes."
+          runbook: docs/alerts.md#graticulemanyelections
+      - alert: GraticuleUnknownOutcomes
+        expr: increase(graticule_failures_total{code="Neo.DatabaseError.Transaction.TransactionCommitFailed"}[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Clients of {{ $labels.instance }} do not know whether their commits succeeded."
+          runbook: docs/alerts.md#graticuleunknownoutcomes
+      - alert: GraticuleMemoryShort
+        expr: graticule_transaction_memory_bytes > 0.9 * (graticule_transaction_memory_limit_bytes > 0)
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Transactions on {{ $labels.instance }} use over 90% of their memory limit."
+          runbook: docs/alerts.md#graticulememoryshort
+      - alert: GraticuleLoginsRefused
+        expr: rate(graticule_logins_refused_total[5m]) > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} refuses more than one login a second."
+          runbook: docs/alerts.md#graticuleloginsrefused
+      - alert: GraticuleBackupOld
+        expr: time() - max by (database) (max_over_time(graticule_backup_timestamp_seconds[7d])) > 2 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.database }} has not been backed up for two days."
+          runbook: docs/alerts.md#graticulebackupold

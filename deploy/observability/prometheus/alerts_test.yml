@@ -1,0 +1,183 @@
+# Each series is healthy for 20 minutes and then fails.
+rule_files: [alerts.yml]
+evaluation_interval: 1m
+tests:
+  - interval: 1m
+    input_series:
+      - series: 'graticule_is_leader{database="orders"}'
+        values: 1x20 0x39
+    alert_rule_test:
+      - {alertname: GraticuleNoLeader, eval_time: 20m, exp_alerts: []}
+      - alertname: GraticuleNoLeader
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: critical, database: orders}
+            exp_annotations:
+              summary: orders has no leader and accepts no writes.
+              runbook: docs/alerts.md#graticulenoleader
+  - interval: 1m
+    input_series:
+      - series: 'graticule_servers_alive{instance="a"}'
+        values: 6x20 5x39
+    alert_rule_test:
+      - {alertname: GraticuleServerLost, eval_time: 20m, exp_alerts: []}
+      - alertname: GraticuleServerLost
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: A server that was alive within the last hour is gone.
+              runbook: docs/alerts.md#graticuleserverlost
+  - interval: 1m
+    input_series:
+      - series: 'graticule_databases_failed{instance="a"}'
+        values: 0x20 1x39
+    alert_rule_test:
+      - {alertname: GraticuleDatabaseFailed, eval_time: 20m, exp_alerts: []}
+      - alertname: GraticuleDatabaseFailed
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations:
+              summary: a cannot open one of its replicas.
+              runbook: docs/alerts.md#graticuledatabasefailed
+  - interval: 1m
+    input_series:
+      - series: 'graticule_replication_lag_seconds{database="orders", instance="a"}'
+        values: 0x20 30x39
+    alert_rule_test:
+      - {alertname: GraticuleCopyBehind, eval_time: 20m, exp_alerts: []}
+      - alertname: GraticuleCopyBehind
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: warning, database: orders, instance: a}
+            exp_annotations:
+              summary: The secondary of orders on a is stale.
+              runbook: docs/alerts.md#graticulecopybehind
+  - interval: 1m
+    input_series:
+      - series: 'graticule_disk_full{instance="a"}'
+        values: 0x20 1x39
+    alert_rule_test:
+      - {alertname: GraticuleDiskFull, eval_time: 20m, exp_alerts: []}
+      - alertname: GraticuleDiskFull
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations:
+              summary: a refuses writes because its disk is full.
+              runbook: docs/alerts.md#graticulediskfull
+  - interval: 1m
+    input_series:
+      - series: 'graticule_disk_free_bytes{instance="a"}'
+        values: 9000000000x20 1000000000x39
+    alert_rule_test:
+      - {alertname: GraticuleDiskFillsUp, eval_time: 20m, exp_alerts: []}
+      - alertname: GraticuleDiskFillsUp
+        eval_time: 55m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations:
+              summary: The disk of a has under 2 GB free or will be full within a day.
+              runbook: docs/alerts.md#graticulediskfillsup
+  - interval: 1m
+    input_series:
+      - series: 'graticule_log_sync_seconds_bucket{instance="a", le="0.1"}'
+        values: 0+60x20 1200x39
+      - series: 'graticule_log_sync_seconds_bucket{instance="a", le="1"}'
+        values: 0+60x60
+      - series: 'graticule_log_sync_seconds_bucket{instance="a", le="+Inf"}'
+        values: 0+60x60
+    alert_rule_test:
+      - {alertname: GraticuleDiskSlow, eval_time: 20m, exp_alerts: []}
+      - alertname: GraticuleDiskSlow
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations:
+              summary: The p99 log sync latency of a exceeds 200 ms.
+              runbook: docs/alerts.md#graticulediskslow
+  - interval: 1m
+    input_series:
+      - series: 'graticule_commit_seconds_bucket{database="orders", le="1"}'
+        values: 0+60x20 1200x39
+      - series: 'graticule_commit_seconds_bucket{database="orders", le="5"}'
+        values: 0+60x60
+      - series: 'graticule_commit_seconds_bucket{database="orders", le="+Inf"}'
+        values: 0+60x60
+    alert_rule_test:
+      - {alertname: GraticuleCommitsSlow, eval_time: 20m, exp_alerts: []}
+      - alertname: GraticuleCommitsSlow
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {severity: warning, database: orders}
+            exp_annotations:
+              summary: The p99 commit latency of orders exceeds 2 s.
+              runbook: docs/alerts.md#graticulecommitsslow
+  - interval: 1m
+    input_series:
+      - series: 'graticule_raft_term{database="orders"}'
+        values: 1x20 2+1x39
+    alert_rule_test:
+      - {alertname: GraticuleManyElections, eval_time: 20m, exp_alerts: []}
+      - alertname: GraticuleManyElections
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {severity: warning, database: orders}
+            exp_annotations:
+              summary: orders had more than three elections in 15 minutes.
+              runbook: docs/alerts.md#graticulemanyelections
+  - interval: 1m
+    input_series:
+      - series: 'graticule_failures_total{instance="a", code="Neo.DatabaseError.Transaction.TransactionCommitFailed"}'
+        values: 0x20 1x39
+    alert_rule_test:
+      - {alertname: GraticuleUnknownOutcomes, eval_time: 20m, exp_alerts: []}
+      - alertname: GraticuleUnknownOutcomes
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, code: Neo.DatabaseError.Transaction.TransactionCommitFailed}
+            exp_annotations:
+              summary: Clients of a do not know whether their commits succeeded.
+              runbook: docs/alerts.md#graticuleunknownoutcomes
+  - interval: 1m
+    input_series:
+      - series: 'graticule_transaction_memory_bytes{instance="a"}'
+        values: 10x20 95x39
+      - series: 'graticule_transaction_memory_limit_bytes{instance="a"}'
+        values: 100x60
+    alert_rule_test:
+      - {alertname: GraticuleMemoryShort, eval_time: 20m, exp_alerts: []}
+      - alertname: GraticuleMemoryShort
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations:
+              summary: Transactions on a use over 90% of their memory limit.
+              runbook: docs/alerts.md#graticulememoryshort
+  - interval: 1m
+    input_series:
+      - series: 'graticule_logins_refused_total{instance="a"}'
+        values: 0x20 120+120x39
+    alert_rule_test:
+      - {alertname: GraticuleLoginsRefused, eval_time: 20m, exp_alerts: []}
+      - alertname: GraticuleLoginsRefused
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations:
+              summary: a refuses more than one login a second.
+              runbook: docs/alerts.md#graticuleloginsrefused
+  - interval: 1m
+    input_series:
+      - series: 'graticule_backup_timestamp_seconds{database="orders"}'
+        values: 0x60
+    alert_rule_test:
+      - {alertname: GraticuleBackupOld, eval_time: 20m, exp_alerts: []}
+      - alertname: GraticuleBackupOld
+        eval_time: 49h
+        exp_alerts:
+          - exp_labels: {severity: warning, database: orders}
+            exp_annotations:
+              summary: orders has not been backed up for two days.
+              runbook: docs/alerts.md#graticulebackupold
