@@ -33,6 +33,8 @@ var places = []place{
 	{"graphstore/fulltext", 1, 1},
 	{"graphstore/vector", 1, 1},
 	{"graphstore", 1, 2},
+	{"analytics", 1, 0},
+	{"analytics/projection", 1, 1},
 	{"transport", 1, 0},
 	{"transport/transporttest", 1, 1},
 
@@ -67,6 +69,8 @@ var places = []place{
 	{"node/internal/auth", 6, 50},
 	{"node/internal/system", 6, 60},
 	{"node/internal/replica", 6, 70},
+	{"node/internal/gds", 6, 0},
+	{"node/internal/gdshost", 6, 75},
 	{"node/internal/controller", 6, 80},
 	{"node/internal/admin", 6, 90},
 	{"node/internal/session", 6, 100},

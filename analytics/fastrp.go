@@ -1,0 +1,111 @@
+package analytics
+
+import "math"
+
+// FastRPConfig configures FastRP.
+type FastRPConfig struct {
+	Dimension        int
+	IterationWeights []float64 // of the neighbourhoods at distance 1, 2, …
+	SelfInfluence    float64   // the weight of a node's own random vector
+	Normalization    float64   // a node's random vector is scaled by its degree to this power
+	// The last FeatureDimension coordinates are a random projection of Features, which has a column for each feature.
+	FeatureDimension int
+	Features         []func(Node) float64
+	Seed             uint64
+	Keys             []int64 // with Seed, the key of a node decides its random vector
+}
+
+// FastRP embeds nodes by repeatedly averaging very sparse random vectors over neighbours (Chen et al., 2019).
+// The result does not depend on the number of workers.
+func FastRP(j *Job, g *Graph, cfg FastRPConfig) [][]float32 {
+	n, dim := g.Nodes(), cfg.Dimension
+	previous, current, result := make([]float32, n*dim), make([]float32, n*dim), make([]float32, n*dim)
+	j.reserve(len(cfg.Features) * (24 + 4*cfg.FeatureDimension))
+	bases := make([][]float32, len(cfg.Features))
+	for f := range bases {
+		bases[f] = make([]float32, cfg.FeatureDimension)
+		sparseRandom(bases[f], 1, newRandom(^cfg.Seed, uint64(f)))
+	}
+	out := make([][]float32, n)
+	j.each(n, heavyGrain, func(_, lo, hi int) {
+		for u := lo; u < hi; u++ {
+			row, own := previous[u*dim:][:dim], dim-cfg.FeatureDimension
+			scale := math.Pow(float64(max(g.Degree(Node(u)), 1)), cfg.Normalization)
+			sparseRandom(row[:own], float32(scale), newRandom(cfg.Seed, uint64(cfg.Keys[u])))
+			for f, feature := range cfg.Features {
+				addScaled(row[own:], bases[f], float32(feature(Node(u))))
+			}
+			if out[u] = result[u*dim:][:dim:dim]; cfg.SelfInfluence != 0 {
+				addScaled(out[u], row, float32(cfg.SelfInfluence)*inverseNorm(row))
+			}
+		}
+	})
+	j.Expect(n * len(cfg.IterationWeights))
+	for _, weight := range cfg.IterationWeights {
+		j.each(n, heavyGrain, func(_, lo, hi int) {
+			for u := lo; u < hi; u++ {
+				row := current[u*dim:][:dim]
+				g.sumRows(Node(u), previous, row)
+				mean, share := 1/float32(max(g.Degree(Node(u)), 1)), float32(weight)*inverseNorm(row)
+				embedding := out[u][:dim]
+				for i, x := range row {
+					embedding[i] += share * x
+					row[i] = mean * x
+				}
+			}
+			j.Advance(hi - lo)
+		})
+		previous, current = current, previous
+	}
+	return out
+}
+
+// sparseRandom sets a sixth of the coordinates to scale and a sixth to -scale (Achlioptas, 2003).
+func sparseRandom(row []float32, scale float32, r random) {
+	faces := [6]float32{scale, -scale}
+	var bits uint64
+	for i := range row {
+		if i%4 == 0 {
+			bits = r.Uint64()
+		}
+		row[i], bits = faces[bits&0xffff*6>>16], bits>>16
+	}
+}
+
+func inverseNorm(row []float32) float32 {
+	if square := dot(row, row); square > 0 {
+		return float32(1 / math.Sqrt(square))
+	}
+	return 0
+}
+
+func addScaled(sum, row []float32, factor float32) {
+	for i, x := range row[:len(sum)] {
+		sum[i] += factor * x
+	}
+}
+
+// sumRows sets sum to the weighted sum of the rows of u's neighbours. Taking several rows at once overlaps their cache
+// misses and saves stores.
+func (g *Graph) sumRows(u Node, matrix, sum []float32) {
+	clear(sum)
+	neighbours, weights := g.Neighbours(u), g.weights(u)
+	row := func(i int) []float32 { return matrix[int(neighbours[i])*len(sum):][:len(sum)] }
+	i := 0
+	for ; weights == nil && i+8 <= len(neighbours); i += 8 {
+		r0, r1, r2, r3, r4, r5, r6, r7 := row(i), row(i+1), row(i+2), row(i+3), row(i+4), row(i+5), row(i+6), row(i+7)
+		for k := range sum {
+			sum[k] += (r0[k] + r1[k] + r2[k] + r3[k]) + (r4[k] + r5[k] + r6[k] + r7[k])
+		}
+	}
+	for ; i+3 <= len(neighbours); i += 3 {
+		r0, r1, r2 := row(i), row(i+1), row(i+2)
+		w0, w1, w2 := float32(weights.at(i)), float32(weights.at(i+1)), float32(weights.at(i+2))
+		for k := range sum {
+			sum[k] += w0*r0[k] + w1*r1[k] + w2*r2[k]
+		}
+	}
+	for ; i < len(neighbours); i++ {
+		addScaled(sum, row(i), float32(weights.at(i)))
+	}
+}

@@ -1,0 +1,201 @@
+package analytics
+
+import (
+	"math"
+	"slices"
+	"sync"
+	"sync/atomic"
+)
+
+// KNNConfig configures KNN.
+type KNNConfig struct {
+	K              int
+	SampleRate     float64 // the share of a node's new neighbours that are joined in one iteration
+	DeltaThreshold float64 // an iteration that replaces no more than this share of all neighbours is the last
+	MaxIterations  int
+	RandomJoins    int     // random nodes that each node is compared with in each iteration
+	Perturbation   float64 // the chance that a node replaces an equally similar neighbour
+	Cutoff         float64 // the least similarity that is reported
+	Walk           *Graph  // if not nil, first neighbours are drawn by random walks in it
+	Seed           uint64
+}
+
+// KNNResult holds the neighbours of each node, most similar first.
+type KNNResult struct {
+	Convergence
+	Pairs       []Pair
+	Comparisons int64
+}
+
+// KNN finds the most similar others of each of n nodes by NN-Descent (Dong, Charikar and Li, 2011), or exactly where
+// comparing all pairs is cheaper. similarity is symmetric and never NaN. Only a run with one worker is repeatable.
+func KNN(j *Job, n int, similarity func(u, v Node) float64, cfg KNNConfig) KNNResult {
+	cfg.K = min(cfg.K, n-1)
+	if cfg.K <= 0 {
+		return KNNResult{Convergence: Convergence{Converged: true}}
+	}
+	if n/cfg.K <= 10*cfg.K {
+		return exactKNN(j, n, similarity, cfg)
+	}
+	d := &descent{KNNConfig: cfg, job: j, similarity: similarity}
+	d.guards, d.neighbours = make([]neighbourGuard, n), filled(n*cfg.K, neighbour{math.Inf(-1), None, false})
+	d.start()
+	var out KNNResult
+	j.Expect(cfg.MaxIterations)
+	for !out.Converged && out.Iterations < cfg.MaxIterations {
+		out.Iterations++
+		out.Converged = float64(d.iterate(uint64(out.Iterations))) <= cfg.DeltaThreshold*float64(n*cfg.K)
+		j.Advance(1)
+	}
+	out.Pairs, out.Comparisons = make([]Pair, 0, len(d.neighbours)), d.comparisons.Load()
+	for i, x := range d.neighbours {
+		if x.similarity >= cfg.Cutoff {
+			out.Pairs = append(out.Pairs, Pair{Node(i / cfg.K), x.node, x.similarity})
+		}
+	}
+	return out
+}
+
+func exactKNN(j *Job, n int, similarity func(u, v Node) float64, cfg KNNConfig) KNNResult {
+	pairs := make([]Pair, n*cfg.K)
+	j.Expect(n)
+	j.each(n, 1, func(_, u, _ int) {
+		best := newBestPairs(cfg.K)
+		for v := range Node(n) {
+			if s := similarity(Node(u), v); v != Node(u) && best.admits(s) {
+				best.add(Pair{Node(u), v, s})
+			}
+		}
+		copy(pairs[u*cfg.K:], best.take())
+		j.Advance(1)
+	})
+	pairs = slices.DeleteFunc(pairs, func(p Pair) bool { return p.Similarity < cfg.Cutoff })
+	return KNNResult{Convergence{1, true}, pairs, int64(n) * int64(n-1)}
+}
+
+type neighbour struct {
+	similarity float64
+	node       Node
+	fresh      bool // not yet compared with the node's other neighbours
+}
+
+// neighbourGuard locks the neighbours of one node. Most offers fail against worst and need no lock.
+type neighbourGuard struct {
+	sync.Mutex
+	worst atomicFloat
+}
+
+type descent struct {
+	KNNConfig
+	job         *Job
+	similarity  func(u, v Node) float64
+	guards      []neighbourGuard
+	neighbours  []neighbour // K for each node, most similar first
+	comparisons atomic.Int64
+}
+
+func (d *descent) of(u Node) []neighbour { return d.neighbours[int(u)*d.K:][:d.K] }
+
+// start gives each node K random neighbours.
+func (d *descent) start() {
+	d.job.each(len(d.guards), heavyGrain, func(_, lo, hi int) {
+		for u := Node(lo); u < Node(hi); u++ {
+			r, v := newRandom(d.Seed, uint64(u)), u
+			d.guards[u].worst.store(math.Inf(-1))
+			for step := 0; d.of(u)[d.K-1].node == None; step++ {
+				if d.Walk != nil && step < 3*d.K && d.Walk.Degree(v) > 0 {
+					v = d.Walk.Neighbours(v)[r.below(d.Walk.Degree(v))]
+				} else {
+					v = Node(r.below(len(d.guards)))
+				}
+				if v != u {
+					d.offer(u, v, d.similarity(u, v), &r)
+				}
+			}
+		}
+		d.comparisons.Add(int64((hi - lo) * d.K))
+	})
+}
+
+// offer makes v a neighbour of u if it is better than the worst, and returns 1 if so.
+func (d *descent) offer(u, v Node, similarity float64, r *random) int64 {
+	guard := &d.guards[u]
+	if worst := guard.worst.load(); similarity < worst || similarity == worst && r.float() >= d.Perturbation {
+		return 0
+	}
+	guard.Lock()
+	defer guard.Unlock()
+	list, i := d.of(u), d.K-1
+	if similarity < list[i].similarity || slices.ContainsFunc(list, func(x neighbour) bool { return x.node == v }) {
+		return 0
+	}
+	for ; i > 0 && list[i-1].similarity < similarity; i-- {
+		list[i] = list[i-1]
+	}
+	list[i] = neighbour{similarity, v, true}
+	guard.worst.store(list[d.K-1].similarity)
+	return 1
+}
+
+// split returns a sample of each node's fresh neighbours, which are fresh no longer, and its old ones.
+func (d *descent) split(samples int, r *random) (fresh, old *Graph) {
+	n := len(d.guards)
+	fresh = &Graph{Offsets: make([]int, n+1), Targets: make([]Node, 0, n*samples)}
+	old = &Graph{Offsets: make([]int, n+1), Targets: make([]Node, 0, n*d.K)}
+	var places []Node
+	for u := range Node(n) {
+		d.job.tick(int(u))
+		list := d.of(u)
+		places = places[:0]
+		for i, x := range list {
+			if x.fresh {
+				places = append(places, Node(i))
+			} else {
+				old.Targets = append(old.Targets, x.node)
+			}
+		}
+		for _, i := range r.sample(places, samples) {
+			list[i].fresh, fresh.Targets = false, append(fresh.Targets, list[i].node)
+		}
+		fresh.Offsets[u+1], old.Offsets[u+1] = len(fresh.Targets), len(old.Targets)
+	}
+	return fresh, old
+}
+
+// iterate compares the neighbours of each node with each other and returns how many neighbours were replaced.
+func (d *descent) iterate(round uint64) int64 {
+	n, samples := len(d.guards), int(math.Ceil(d.SampleRate*float64(d.K)))
+	r := newRandom(d.Seed, round<<32|uint64(None))
+	fresh, old := d.split(samples, &r)
+	freshOf, oldOf := fresh.transpose(d.job), old.transpose(d.job)
+	var replaced atomic.Int64
+	d.job.each(n, heavyGrain, func(_, lo, hi int) {
+		r := newRandom(d.Seed, round<<32|uint64(lo))
+		var nodes []Node
+		var updates, comparisons int64
+		join := func(a, b Node) {
+			if a != b {
+				s := d.similarity(a, b)
+				updates += d.offer(a, b, s, &r) + d.offer(b, a, s, &r)
+				comparisons++
+			}
+		}
+		for u := Node(lo); u < Node(hi); u++ {
+			nodes = append(append(nodes[:0], fresh.Neighbours(u)...), r.sample(freshOf.Neighbours(u), samples)...)
+			newcomers := len(nodes)
+			nodes = append(append(nodes, old.Neighbours(u)...), r.sample(oldOf.Neighbours(u), samples)...)
+			for i, a := range nodes[:newcomers] {
+				for _, b := range nodes[i+1:] {
+					join(a, b)
+				}
+			}
+			for i := range min(d.RandomJoins, n) {
+				d.job.tick(i)
+				join(u, Node(r.below(n)))
+			}
+		}
+		replaced.Add(updates)
+		d.comparisons.Add(comparisons)
+	})
+	return replaced.Load()
+}
