@@ -50,6 +50,21 @@ func New(more exec.Procedures) *Engine {
 	return e
 }
 
+// AddFunctions adds functions. It must be called before the first statement is prepared.
+func (e *Engine) AddFunctions(functions []*fn.Function) {
+	for _, f := range functions {
+		e.lib.Functions[lowerASCII(f.Name)] = f
+	}
+}
+
+// Calls lists the calls of procedures, and of functions that may read the whole graph.
+func (p *Prepared) Calls() []exec.Call {
+	if p.plan == nil || p.stmt.Explain {
+		return nil
+	}
+	return p.plan.Calls
+}
+
 // nested compiles a statement that a procedure runs.
 func (e *Engine) nested(text string) (*exec.Plan, error) {
 	p, err := e.Prepare(text, 5)
@@ -206,6 +221,9 @@ func (e *Engine) Clear() int {
 // gathers tells the parser how many arguments a function takes of all rows.
 func (e *Engine) gathers(function string) int {
 	if f := e.lib.Functions[lowerASCII(function)]; f != nil {
+		if f.Fold != nil {
+			return -1
+		}
 		return f.Gathers
 	}
 	return 0

@@ -49,6 +49,12 @@ func (c *compiler) call(e *ast.Call) eval {
 		c.fail(e, "InvalidNumberOfArguments", "Insufficient or too many parameters for function '%s': %s", e.Name.Value, f.Signature)
 	}
 	c.serial = c.serial || f.Reach == fn.Whole // a worker sees a piece of the graph
+	if f.Fold != nil {
+		return c.foldCall(e, f)
+	}
+	if f.Reach == fn.Whole {
+		c.noteCall(f.Name, e.Args)
+	}
 	args := c.exprs(e.Args)
 	if name == "coalesce" { // what comes after the first value is not looked at
 		return func(r *run, fr frame) (graph.Value, error) {

@@ -25,6 +25,7 @@ type Plan struct {
 	Batches bool     // it commits transactions of its own: it runs once
 	Alone   bool     // it has CALL … IN TRANSACTIONS: it runs outside any transaction of the client
 	Manages bool     // it calls a procedure of mode DBMS
+	Calls   []Call   // of procedures, and of functions that may read the whole graph
 	prepare func(text string) (*Plan, error)
 
 	userFunctions []string // that it calls
@@ -58,6 +59,7 @@ func Compile(s *ast.Statement, lib Library) (p *Plan, err error) {
 	}
 	q := c.query(s.Query)
 	p = &Plan{version: s.Version, Batches: c.batches || c.alone, Alone: c.alone, serial: c.serial || c.writes || c.alone, query: q, width: c.width + 1, Columns: q.columns, Reads: c.reads, Writes: c.writes, Manages: c.manages, prepare: c.prepare}
+	p.Calls = c.calls
 	for name := range c.params {
 		p.Params = append(p.Params, name)
 	}

@@ -21,6 +21,7 @@ type aggregate struct {
 	keeps    bool   // its values are kept until the end
 	call     *ast.Call
 	variable *ast.Variable // when that is all of its argument
+	fold     *fn.Function  // when it is no built-in aggregate
 }
 
 // keeping are the aggregates that keep their values until the end.
@@ -170,7 +171,11 @@ func (s *groupSink) take(g *group, place, weight int64, keys, args []graph.Value
 			g.accs[i].(fn.Counter).AddCount(weight)
 			continue
 		}
-		if err := s.addValue(g, i, a, place, args[i]); err != nil {
+		if weight > 1 && !a.distinct && !args[i].IsNull() {
+			if err := s.r.context.AddTimes(g.accs[i], args[i], weight); err != nil {
+				return err
+			}
+		} else if err := s.addValue(g, i, a, place, args[i]); err != nil {
 			return err
 		}
 	}
@@ -264,6 +269,10 @@ func (s *groupSink) add(g *group, i int, v graph.Value) error {
 func (s *groupSink) open(f frame) (*group, error) {
 	g := &group{f: f, accs: make([]fn.Accumulator, len(s.p.aggs)), seen: make([]distinctSet, len(s.p.aggs))}
 	for i, a := range s.p.aggs {
+		if a.fold != nil {
+			g.accs[i] = folding{a.fold.Fold(&s.r.context)}
+			continue
+		}
 		if s.parted {
 			g.accs[i] = fn.NewPart(a.name)
 			continue
@@ -386,7 +395,7 @@ func (s *groupSink) result(g *group, isKey []bool) error {
 	}
 	for i, a := range s.p.aggs {
 		c, err := &s.r.context, error(nil)
-		if g.f[a.slot], err = c.Interruptible(func() (graph.Value, error) { return g.accs[i].Result(c), nil }); err != nil {
+		if g.f[a.slot], err = c.Interruptible(func() (graph.Value, error) { return resultOf(g.accs[i], c) }); err != nil {
 			return err
 		}
 	}

@@ -3,6 +3,7 @@ package exec
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"graticule/cypher/ast"
@@ -24,6 +25,31 @@ type Procedure struct {
 	Outputs                            []string
 	Batches                            bool // commits transactions of its own
 	Call                               func(c *ProcedureContext, args []graph.Value) ([][]graph.Value, error)
+
+	// Stream, if set, is used instead of Call. It passes rows to emit as it makes them, may reuse a row afterwards,
+	// and must return an error of emit as it is.
+	Stream func(c *ProcedureContext, args []graph.Value, emit func(row []graph.Value) error) error
+}
+
+// rows calls the procedure and passes its rows to emit.
+func (p *Procedure) rows(r *run, yields *[]string, args []graph.Value, emit func(row []graph.Value) error) error {
+	if p.Stream != nil {
+		c := r.procedureContext()
+		c.yields = yields
+		return p.Stream(c, args, emit)
+	}
+	kept := r.kept
+	rows, err := p.Call(r.procedureContext(), args)
+	defer r.shrink(r.kept - kept)
+	if err != nil {
+		return p.failure(err)
+	}
+	for _, row := range rows {
+		if err := emit(row); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // ProcedureContext is what a procedure may need.
@@ -32,8 +58,14 @@ type ProcedureContext struct {
 	Graph   Graph
 	Server  any
 
-	run   *run
-	reads bool // and must not write
+	run    *run
+	reads  bool      // and must not write
+	yields *[]string // the outputs that the query takes; nil when not known
+}
+
+// Yields tells whether the query may read an output. A procedure need not compute the others.
+func (c *ProcedureContext) Yields(output string) bool {
+	return c.yields == nil || slices.Contains(*c.yields, output)
 }
 
 // Version is that of the language in which the procedure was called.
@@ -127,8 +159,14 @@ func (c *compiler) callProcedure(cl *ast.CallProcedure, standalone bool) (stage,
 			args = append(args, c.expr(&ast.Parameter{Span: cl.Span, Name: in}))
 		}
 	}
+	if cl.HasArgs || len(p.Inputs) == 0 {
+		c.noteCall(p.Name, cl.Args)
+	} else {
+		c.noteCall(p.Name, []ast.Expr{&ast.Parameter{Name: p.Inputs[0]}})
+	}
 	type output struct{ from, slot int }
 	var outs []output
+	var yields []string
 	sub := &chain{}
 	bind := func(column, name string, at ast.Node) {
 		from := -1
@@ -148,7 +186,7 @@ func (c *compiler) callProcedure(cl *ast.CallProcedure, standalone bool) (stage,
 			c.fail(at, "VariableAlreadyBound", "Variable `%s` already declared", name)
 		}
 		slot := c.bind(name, anyVar)
-		outs = append(outs, output{from, slot})
+		outs, yields = append(outs, output{from, slot}), append(yields, column)
 		sub.columns, sub.slots = append(sub.columns, name), append(sub.slots, slot)
 	}
 	switch {
@@ -187,33 +225,26 @@ func (c *compiler) callProcedure(cl *ast.CallProcedure, standalone bool) (stage,
 				return err
 			}
 		}
-		kept := r.kept
-		rows, err := p.Call(r.procedureContext(), values)
-		defer r.shrink(r.kept - kept)
-		if err != nil {
-			return p.failure(err)
-		}
-		if void {
-			return emit()
-		}
 		found := false
-		for _, row := range rows {
+		err := p.rows(r, &yields, values, func(row []graph.Value) error {
+			if void {
+				return nil
+			}
 			for _, o := range outs {
 				f[o.slot] = row[o.from]
 			}
 			if where != nil {
-				if v, err := where(r, f); err != nil {
+				if v, err := where(r, f); err != nil || !v.IsTrue() {
 					return err
-				} else if !v.IsTrue() {
-					continue
 				}
 			}
 			found = true
-			if err := emit(); err != nil {
-				return err
-			}
+			return emit()
+		})
+		if err != nil {
+			return err
 		}
-		if optional && !found {
+		if void || optional && !found {
 			for _, o := range outs {
 				f[o.slot] = graph.Null
 			}

@@ -84,6 +84,7 @@ type compiler struct {
 	reads     bool
 	manages   bool
 	scope     *scope
+	calls     []Call
 	aggs      *[]*aggregate // not nil inside a projection that may aggregate
 	noAgg     string        // why aggregates are not allowed here
 	params    map[string]bool

@@ -51,6 +51,15 @@ type Function struct {
 	Float                                  func(float64) float64 // what Eval computes of one number; nil where it does anything else
 	Reach                                  Reach
 	Gathers                                int // how many of the arguments it takes of all rows, as one LIST
+
+	// Fold, if set, is used instead of Eval: the function aggregates, and this starts one group.
+	Fold func(c *Context) Folder
+}
+
+// Folder aggregates the rows of one group without keeping them.
+type Folder interface {
+	Add(args []graph.Value) error
+	Finish() (graph.Value, error)
 }
 
 // Reach says how much of the graph a function reads.

@@ -206,8 +206,12 @@ func (p *parser) nameOrCall() ast.Expr {
 }
 
 // gather puts collect around the first n arguments of a call: f(a, b, c) is
-// f(collect([a, b]), null, c) for two.
+// f(collect([a, b]), null, c) for two. A negative n stands for all.
 func (p *parser) gather(call *ast.Call, n int) {
+	all := n < 0
+	if all {
+		n = len(call.Args)
+	}
 	if n == 0 || len(call.Args) < n {
 		return
 	}
@@ -216,7 +220,7 @@ func (p *parser) gather(call *ast.Call, n int) {
 		p.failAt(call.Span, "", "Invalid use of DISTINCT with function '%s'", name[strings.LastIndex(name, ".")+1:])
 	}
 	one := call.Args[0]
-	if n > 1 {
+	if n > 1 || all {
 		one = &ast.List{Span: call.Span, Items: slices.Clone(call.Args[:n])}
 	}
 	call.Args[0] = &ast.Call{Span: call.Span, Name: ast.Name{Span: call.Name.Span, Value: "collect"}, Args: []ast.Expr{one}}
