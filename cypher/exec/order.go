@@ -132,6 +132,12 @@ func (pl *planner) order() ([]op, *orderedScan) {
 				return others, inOrder
 			}
 		}
+		if counted := pl.countPaths(best.Cost); counted != nil {
+			return counted, nil
+		}
+		if split := pl.union(best.Cost); split != nil {
+			return split, nil
+		}
 	}
 	return ops, sorted
 }

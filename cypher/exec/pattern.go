@@ -28,6 +28,8 @@ type pattern struct {
 	distinct bool
 	once     bool
 	counting bool
+	// weighable tells that a row may stand for many, whatever is computed of it.
+	weighable bool
 
 	wish    *orderWish
 	ordered bool // what follows may rest on the order of its rows: a run keeps its plan
@@ -131,6 +133,9 @@ type predicate struct {
 	eachOf     int    // of the path, or of the list of relationships
 	eachRel    bool
 	eachDeps   map[int]bool
+
+	differs      bool          // it is a <> b of two variables
+	alternatives [][]predicate // of a disjunction, each a conjunction; nil: it is not worth splitting
 }
 
 // pattern compiles path patterns in the current scope; new variables are bound in it.

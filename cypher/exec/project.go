@@ -549,6 +549,8 @@ func (c *compiler) inform(p *pattern, optional bool, proj *ast.Projection, out *
 		}
 	}
 	p.distinct, p.counting = distinct, counting
+	p.weighable = len(out.aggs) > 0 && !distinct && !c.serial &&
+		!slices.ContainsFunc(out.aggs, func(a *aggregate) bool { return !a.weighable() })
 }
 
 // countedRow is the name of the column of a subquery whose rows are only counted.

@@ -23,6 +23,8 @@ type op struct {
 	many    source       // the same in chunks; nil when it cannot
 	sift    sieve        // of a filter, for chunks
 	side    *patternJoin // of a join
+
+	absorb func(r *run, next push) take // the step for chunks that come in; nil when it takes rows only
 }
 
 // instance is a pattern built once for a run and used for many rows, each with its own emit.
@@ -102,6 +104,8 @@ func (r *run) link(ops []op, emit push, many take) push {
 		switch {
 		case r.writes || r.profile != nil:
 			many = nil
+		case o.absorb != nil:
+			many = o.absorb(r, emit)
 		case o.sift != nil:
 			if many == nil {
 				many = r.byRow(emit)

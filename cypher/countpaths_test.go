@@ -1,0 +1,137 @@
+package cypher_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"graticule/cypher"
+	"graticule/cypher/cyphertest"
+	"graticule/cypher/exec"
+	"graticule/cypher/fn"
+	"graticule/graph"
+)
+
+// tangle has few nodes and many relationships, so that self-loops, parallel and opposite ones abound.
+type tangle struct {
+	*cyphertest.Database
+	t *testing.T
+}
+
+func newTangle(t *testing.T, nodes, rels int) tangle {
+	db, err := cyphertest.New(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = db.Close() })
+	r := rand.New(rand.NewPCG(1, 2))
+	var edges []string
+	for range rels {
+		from := r.IntN(nodes)
+		edges = append(edges, fmt.Sprintf("[%d, %d, '%c', %d]", from, (from+nodes-4+r.IntN(9))%nodes, "XXY"[r.IntN(3)], r.IntN(3)))
+	}
+	m := tangle{db, t}
+	m.answer(fmt.Sprintf(`UNWIND range(0, %d) AS i CREATE (n:N:$(['A', 'A', 'B'][i %% 3]) {k: i, v: [1, 2, 3, 4, null][i %% 5]})
+		WITH collect(n) AS all UNWIND [%s] AS e WITH all[e[0]] AS a, all[e[1]] AS b, e CREATE (a)-[:$(e[2]) {w: e[3]}]->(b)`,
+		nodes-1, strings.Join(edges, ", ")))
+	return m
+}
+
+func (m tangle) result(query string) *cyphertest.Result {
+	m.t.Helper()
+	res, err := m.Run(m.t.Context(), query, nil)
+	if err != nil {
+		m.t.Fatalf("%s: %v", query, err)
+	}
+	return res
+}
+
+func (m tangle) answer(query string) (rows []string) {
+	for _, row := range m.result(query).Rows {
+		rows = append(rows, fn.Inspect(graph.List(row)))
+	}
+	slices.Sort(rows)
+	return rows
+}
+
+func (m tangle) plans(query, operator string) bool {
+	var has func(*cypher.PlanNode) bool
+	has = func(p *cypher.PlanNode) bool {
+		return strings.HasPrefix(p.Operator, operator+"@") || slices.ContainsFunc(p.Children, has)
+	}
+	return has(m.result("EXPLAIN " + query).Plan)
+}
+
+func (m tangle) same(query, reference string) {
+	if got, want := m.answer(query), m.answer(reference); !slices.Equal(got, want) {
+		m.t.Errorf("%s\ngot  %.300s\nwant %.300s", query, fmt.Sprint(got), fmt.Sprint(want))
+	}
+}
+
+// randomTree returns a pattern over the nodes n0, n1, … and the relationships r1, r2, …
+func randomTree(r *rand.Rand, rels int) string {
+	var parts []string
+	for i := 1; i <= rels; i++ {
+		rel := fmt.Sprintf("[r%d%s]", i, drawn(r, "", "", ":X", ":Y", ":X|Y", ":X|Z|X", ":!Y", " {w: 1}"))
+		parts = append(parts, fmt.Sprintf("(n%d)"+drawn(r, "-%s->", "-%s->", "<-%s-", "-%s-")+"(n%d%s)",
+			max(i-1-r.IntN(3)/2, 0), rel, i, drawn(r, "", "", "", ":N", ":A", ":A|B")))
+	}
+	return strings.Join(parts, ", ")
+}
+
+func drawn(r *rand.Rand, options ...string) string { return options[r.IntN(len(options))] }
+
+func TestCountedPathsEqualEnumeratedOnes(t *testing.T) {
+	m, r, counted := newTangle(t, 150, 900), rand.New(rand.NewPCG(3, 4)), 0
+	for i := range 200 {
+		match := drawn(r, "", "", "OPTIONAL ", "UNWIND [1, 2] AS x ") + "MATCH " + randomTree(r, 2+r.IntN(2)) +
+			drawn(r, "", "", "", "", ", (n0)-->(n1)", ", (n2)--(n2)") +
+			drawn(r, "", "", " WHERE n2.v > 1", " WHERE n0.v <> 2 AND r2.w > 0", " WHERE n0 <> n2", " WHERE n1 <> n2 AND n0 <> n1",
+				" WHERE (n1)-[:Y]->(:B)")
+		result := drawn(r, "count(*)", "count(n1), count(r1)", "n0.v, count(*)", "n1.k, count(n2)",
+			"sum(n2.v), avg(n2.k), count(n2.v), min(n2.k), count(DISTINCT n2)",
+			"n0.v, sum(n0.k / 4.0), round(avg(n0.k / 4.0), 7)", "sum(duration({days: 1})), sum(2)")
+		if query := match + " RETURN " + result; m.plans(query, "CountPaths") {
+			if m.Workers = nil; i%2 == 0 {
+				m.Workers = &exec.Workers{Limit: 2, Rows: 1}
+			}
+			m.same(drawn(r, "", "", "PROFILE ")+query, match+" WITH * RETURN "+result)
+			counted++
+		}
+	}
+	if counted < 60 {
+		t.Errorf("only %d patterns were counted", counted)
+	}
+}
+
+func TestCountingPathsTakesNoTimeInTheirNumber(t *testing.T) {
+	m := newTangle(t, 10, 0)
+	m.answer("MATCH (a {k: 0}), (b {k: 1}) UNWIND range(1, 2000) AS i UNWIND split('P Q R S T U', ' ') AS t CREATE (a)-[:$(t)]->(b)")
+	m.same("MATCH ()-[:P]->()<-[:P]-()-[:P]->()<-[:Q]-() RETURN count(*)", "RETURN 2000 * 1999 * 1998 * 2000")
+	_, err := m.Run(t.Context(), "MATCH ()-[:P]-()-[:Q]-()-[:R]-()-[:S]-()-[:T]-()-[:U]-() RETURN count(*)", nil)
+	if err == nil || !strings.Contains(err.Error(), "too many matches") {
+		t.Errorf("a count beyond 64 bits gave %v", err)
+	}
+}
+
+func TestDisjunctionsOverSeveralNodesStartAtEach(t *testing.T) {
+	m, r, split := newTangle(t, 200, 500), rand.New(rand.NewPCG(5, 6)), 0
+	m.answer("CREATE INDEX FOR (n:N) ON (n.k)")
+	m.answer("CALL db.awaitIndexes()")
+	for range 80 {
+		match := drawn(r, "", "OPTIONAL ") + "MATCH " +
+			drawn(r, randomTree(r, 2), "(n0:N)-[:X|Y*0..3]->(n1)-->(n2:N)", "p = (n0:N)-[*0..2]-(n2:N)<--(n1)")
+		where := drawn(r, "n0.k = 7 OR n2.k = 7", "n0.k IN [4, 9] AND n0.v > 1 OR n2.k = 8", "n0.k = 3 OR n1.k = 4 OR n2.k < 6",
+			"n0.k = null OR n2.k = 9")
+		result := drawn(r, " RETURN n0.k, n1.k, n2.k", " RETURN count(*)", " RETURN DISTINCT n2.k", " RETURN min(n0.k)")
+		query := match + " WHERE " + where + result
+		if m.same(query, match+" WHERE coalesce("+where+", false)"+result); m.plans(query, "Union") {
+			split++
+		}
+	}
+	if split < 30 {
+		t.Errorf("only %d patterns were split", split)
+	}
+}
