@@ -1,0 +1,100 @@
+package gds
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"graticule/analytics/projection"
+	"graticule/graph"
+)
+
+// columnTypes lists the columns of each type. All others are of type INTEGER.
+var columnTypes = map[string]string{
+	"FLOAT": "score similarity totalCost modularity localClusteringCoefficient averageClusteringCoefficient density " +
+		"heapPercentageMin heapPercentageMax",
+	"BOOLEAN": "didConverge exists isLicensed enabled running",
+	"STRING": "graphName database databaseLocation memoryUsage requiredMemory treeView nodeProperty relationshipType " +
+		"relationshipProperty nodeQuery relationshipQuery gdsVersion key details name description signature type " +
+		"username jobId taskName progress progressBar status elapsedTime transactionId server listenAddress " +
+		"advertisedListenAddress",
+	"MAP": "configuration centralityDistribution communityDistribution componentDistribution similarityDistribution " +
+		"degreeDistribution nodeProjection relationshipProjection schema schemaWithOrientation mapView deletedProperties",
+	"LIST<INTEGER>":  "nodeIds intermediateCommunityIds",
+	"LIST<FLOAT>":    "costs modularities embedding",
+	"LIST<STRING>":   "nodeLabels nodeProperties relationshipProperties versions",
+	"PATH":           "path",
+	"ZONED DATETIME": "creationTime modificationTime",
+	"LOCAL TIME":     "timeStarted",
+	"ANY":            "propertyValue value",
+}
+
+// declareColumns writes the outputs of a signature.
+func declareColumns(names string) string {
+	out := strings.Fields(names)
+	for i, name := range out {
+		out[i] = name + " :: INTEGER"
+		for typ, columns := range columnTypes {
+			if strings.Contains(columns, name) && slices.Contains(strings.Fields(columns), name) {
+				out[i] = name + " :: " + typ
+			}
+		}
+	}
+	return strings.Join(out, ", ")
+}
+
+// fields are the columns of a row or the entries of a map, in the types that value takes.
+type fields map[string]any
+
+// with adds other fields and returns f.
+func (f fields) with(other fields) fields {
+	maps.Copy(f, other)
+	return f
+}
+
+func fieldsOf(m *graph.Map) fields {
+	f := fields{}
+	for i := range m.Len() {
+		key, v := m.At(i)
+		f[key] = v
+	}
+	return f
+}
+
+func value(x any) graph.Value {
+	switch x := x.(type) {
+	case nil:
+		return graph.Null
+	case graph.Value:
+		return x
+	case bool:
+		return graph.Bool(x)
+	case int:
+		return graph.Int(int64(x))
+	case int64:
+		return graph.Int(x)
+	case float64:
+		return graph.Float(x)
+	case string:
+		return graph.String(x)
+	case []string:
+		return graph.Strings(x)
+	case []int64:
+		return projection.List(x)
+	case []float64:
+		return projection.List(x)
+	case time.Duration:
+		return graph.Int(x.Milliseconds())
+	case time.Time:
+		return graph.DateTimeOf(x.Unix(), int32(x.Nanosecond()), &graph.Zone{})
+	case fields:
+		m := graph.NewMap(len(x))
+		for _, key := range slices.Sorted(maps.Keys(x)) {
+			m.Put(key, value(x[key]))
+		}
+		return graph.MapOf(m)
+	}
+	panic(fmt.Sprintf("gds: no value for a %T", x))
+}
