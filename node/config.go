@@ -94,6 +94,7 @@ type Config struct {
 	Memory   MemoryLimits
 	Disk     DiskLimits
 
+	Analytics          Analytics      // limits of the gds.* procedures
 	ParallelWorkers    int            // that work on heavy reads, all together, each read's own among them; default one fewer than there are processors
 	TransactionTimeout time.Duration  // 0 means none
 	BookmarkTimeout    time.Duration  // default 30 s

@@ -139,5 +139,5 @@ func truth(b bool) float64 {
 
 // metricsHandler serves the figures in the formats of Prometheus.
 func (n *Node) metricsHandler() http.Handler {
-	return httpapi.MetricsByPrivilege(n.local.Metrics.Registry(stateCollector{n}))
+	return httpapi.MetricsByPrivilege(n.local.Metrics.Registry(append(n.sessions.Analytics.Collectors(), stateCollector{n})...))
 }

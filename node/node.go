@@ -87,7 +87,10 @@ func New(cfg Config) (*Node, error) {
 	n.limitMemory()
 	n.sessions.Init()
 	n.local.Metrics = observe.NewMetrics()
-	n.sessions.Engine = cypher.New(n.sessions.Procedures(n.serverProcedures(), n.admin.Procedures(), n.admin.PlacementProcedures()))
+	n.sessions.Analytics = n.newAnalytics()
+	analytics := n.sessions.Analytics.Service
+	n.sessions.Engine = cypher.New(n.sessions.Procedures(n.serverProcedures(), n.admin.Procedures(), n.admin.PlacementProcedures(), analytics.Procedures()))
+	n.sessions.Engine.AddFunctions(analytics.Functions())
 	n.sessions.Engine.Log = n.local.Log
 	n.http.Query = queryapi.New(n.sessions.Backend())
 	return n, nil
@@ -125,6 +128,7 @@ func (n *Node) Run(ctx context.Context) error {
 		{"join or found the system database", func() (func(), error) { return n.system.Open(gctx, group, work) }}, // needs the others
 		{"settle the cluster keys", func() (func(), error) { return nil, n.settleKeys(gctx) }},                    // asks the cluster it has joined
 		{"hold the copies placed here", func() (func(), error) { return n.replicas.Open(gctx, group, work) }},     // needs the catalog
+		{"maintain projected graphs", func() (func(), error) { return n.startAnalytics(group, work) }},            // by the catalog
 		{"pace the garbage collector", n.openPace},                                                                // for the traffic to come
 		{"listen for Bolt", func() (func(), error) { return n.openBolt(group) }},                                  // last: clients come when all is there
 	} {

@@ -101,6 +101,7 @@ func (n *Node) peerOperations() peer.Operations {
 	ops := peer.Operations{}
 	n.system.Register(ops)
 	n.replicas.Register(ops)
+	n.sessions.Analytics.Register(ops)
 	ops.Handle("built-in-key", peerauth.Joiners, n.opAcceptsBuiltInKey)
 	ops.Handle("run", peerauth.Members, n.sessions.RunFor)
 	ops.Handle("trace", peerauth.Members, n.http.OpTrace)

@@ -37,6 +37,11 @@ func (s *session) Run(ctx context.Context, cfg bolt.TxConfig, text string, param
 		return nil, err
 	}
 	t.write = p.Writes() && !p.Explain() && t.copy != nil // there is nothing to write on system
+	if err := t.awaitProjectable(p); err != nil {
+		_ = t.fails(err)
+		t.end()
+		return nil, err
+	}
 	batches := p.Batches() && !t.cfg.Read
 	if !t.write || t.cfg.Read || batches {
 		t.write = batches && !p.Alone() // a procedure may stand after clauses that write

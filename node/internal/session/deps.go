@@ -14,6 +14,7 @@ import (
 	"graticule/internal/spill"
 	"graticule/node/internal/admin"
 	"graticule/node/internal/auth"
+	"graticule/node/internal/gdshost"
 	"graticule/node/internal/local"
 	"graticule/node/internal/replica"
 	"graticule/replication/consensus"
@@ -24,7 +25,10 @@ import (
 type Manager struct {
 	Deps
 
-	Engine   *cypher.Engine
+	Engine *cypher.Engine
+
+	Analytics *gdshost.Host
+
 	txs      transactions
 	lanes    sync.Map // auto-commit statements that met a conflict: *lane by *replica.Replica
 	Memory   exec.MemoryPool

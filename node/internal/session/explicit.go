@@ -57,6 +57,9 @@ func (t *tx) run(text string, params *graph.Map) (*txResult, error) {
 	}
 	t.read.expectsWrite = p.Writes() && !p.Explain() && !p.Batches()
 	t.recall(text, params)
+	if err := t.awaitProjectable(p); err != nil {
+		return nil, err
+	}
 	if err := t.snapshot(false); err != nil {
 		return nil, err
 	}

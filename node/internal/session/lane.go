@@ -248,6 +248,10 @@ func forwardAll(batch []*job) []*job {
 	}
 	var wg sync.WaitGroup
 	for _, j := range batch {
+		if usesGraphs(j.prepared) {
+			j.err = errForwardLater
+			continue
+		}
 		wg.Go(func() { j.result, j.err = j.t.n.forward(d, j) })
 	}
 	wg.Wait()

@@ -11,6 +11,7 @@ import (
 	"graticule/cypher"
 	"graticule/cypher/ast"
 	"graticule/graph"
+	"graticule/node/internal/gds"
 	"graticule/node/internal/redact"
 	"graticule/status"
 )
@@ -22,6 +23,8 @@ type statement struct {
 	params *graph.Map
 	began  time.Time
 	ended  atomic.Int64 // Unix nanoseconds; 0 while it runs
+
+	job atomic.Pointer[gds.Job] // that it runs now
 }
 
 var passwordWord = regexp.MustCompile(`(?i)password`)
@@ -99,6 +102,11 @@ func (t *tx) Transactions(wanted []string) [][]graph.Value {
 			}
 		}
 		details := ""
+		if q := x.current.Load(); q != nil {
+			if job := q.job.Load(); job != nil {
+				details = job.Status()
+			}
+		}
 		if x.commits.Load() {
 			details = "Its commit waits for the leader and a majority of the primaries."
 		}
