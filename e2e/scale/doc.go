@@ -1,0 +1,2 @@
+// Package scale tests and measures real server processes on large graphs; see make/store.mk and docs/sizing.md.
+package scale

@@ -1,0 +1,154 @@
+package scale
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
+
+	"graticule/internal/testing/freeport"
+)
+
+const (
+	password = "password123"
+	timeout  = 30 * time.Minute
+)
+
+func check(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// server runs one process at a time on one data folder.
+type server struct {
+	t                   testing.TB
+	binary, dir         string
+	bolt, http, cluster string
+	env, settings       []string
+	process             *exec.Cmd
+	mode                neo4j.AccessMode
+	driver              neo4j.DriverWithContext
+}
+
+func newServer(t testing.TB, env []string, settings ...string) *server {
+	s := &server{t: t, binary: os.Getenv("GRATICULE_CURRENT"), env: env, settings: settings}
+	if s.binary == "" {
+		t.Skip("run by make scale-test")
+	}
+	s.dir = t.TempDir()
+	s.bolt, s.http, s.cluster = freeport.Address(t, "tcp"), freeport.Address(t, "tcp"), freeport.Address(t, "udp")
+	for name, address := range map[string]string{"bolt": s.bolt, "http": s.http, "cluster": s.cluster} {
+		s.settings = append(s.settings, "server."+name+".listen_address="+address, "server."+name+".advertised_address="+address)
+	}
+	t.Cleanup(func() {
+		if s.process != nil {
+			s.stop(syscall.SIGKILL)
+		}
+		if log, err := os.ReadFile(filepath.Join(s.dir, "log")); t.Failed() && err == nil {
+			t.Logf("end of the log:\n%s", log[max(0, len(log)-3000):])
+		}
+	})
+	return s
+}
+
+func (s *server) command(args ...string) *exec.Cmd {
+	cmd := exec.Command(s.binary, args...)
+	cmd.Dir, cmd.Env = s.dir, append([]string{"NEO4J_AUTH=neo4j/" + password}, s.env...)
+	return cmd
+}
+
+// tool runs a subcommand to its end.
+func (s *server) tool(args ...string) *os.ProcessState {
+	cmd := s.command(args...)
+	if out, err := cmd.CombinedOutput(); err != nil {
+		s.t.Fatalf("%v: %v\n%s", args, err, out)
+	}
+	return cmd.ProcessState
+}
+
+func (s *server) start() {
+	log, err := os.OpenFile(filepath.Join(s.dir, "log"), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
+	check(s.t, err)
+	s.driver, err = neo4j.NewDriverWithContext("bolt://"+s.bolt, neo4j.BasicAuth("neo4j", password, ""))
+	check(s.t, err)
+	cmd := s.command("server", "--data", "data")
+	for _, setting := range s.settings {
+		cmd.Args = append(cmd.Args, "--set", setting)
+	}
+	cmd.Stdout, cmd.Stderr = log, log
+	check(s.t, errors.Join(cmd.Start(), log.Close()))
+	s.process = cmd
+}
+
+func (s *server) stop(signal syscall.Signal) *os.ProcessState {
+	cmd := s.process
+	s.process = nil
+	err := errors.Join(s.driver.Close(context.Background()), cmd.Process.Signal(signal), cmd.Wait())
+	if signal != syscall.SIGKILL {
+		check(s.t, err)
+	}
+	return cmd.ProcessState
+}
+
+func peakBytes(p *os.ProcessState) int64 { return p.SysUsage().(*syscall.Rusage).Maxrss << 10 }
+
+// usage returns the resident bytes and the processor time of the running process.
+func (s *server) usage() (resident int64, cpu time.Duration) {
+	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", s.process.Process.Pid))
+	check(s.t, err)
+	fields := strings.Fields(string(stat))
+	if fields[2] == "Z" {
+		s.t.Fatal("the server has exited")
+	}
+	var user, system, pages int64
+	_, err = fmt.Sscan(fields[13]+" "+fields[14]+" "+fields[23], &user, &system, &pages)
+	check(s.t, err)
+	return pages * int64(os.Getpagesize()), time.Duration(user+system) * 10 * time.Millisecond
+}
+
+// query runs an auto-commit statement with the parameter $x and returns its rows as text.
+func (s *server) query(database, text string, x any) (string, error) {
+	ctx, cancel := context.WithTimeout(s.t.Context(), timeout)
+	defer cancel()
+	session := s.driver.NewSession(ctx, neo4j.SessionConfig{DatabaseName: database, AccessMode: s.mode})
+	result, err := session.Run(ctx, text, map[string]any{"x": x})
+	records, err := neo4j.CollectWithContext(ctx, result, err)
+	var rows strings.Builder
+	for _, r := range records {
+		fmt.Fprintln(&rows, r.Values...)
+	}
+	return strings.TrimSpace(rows.String()), errors.Join(err, session.Close(ctx))
+}
+
+func (s *server) run(database, text string, x any) string {
+	s.t.Helper()
+	rows, err := s.query(database, text, x)
+	if err != nil {
+		s.t.Fatalf("%s: %v", text, err)
+	}
+	return rows
+}
+
+// await repeats a query until it returns want.
+func (s *server) await(database, text, want string) {
+	s.t.Helper()
+	for began := time.Now(); ; time.Sleep(min(10*time.Millisecond+time.Since(began)/50, time.Second)) {
+		got, err := s.query(database, text, nil)
+		if err == nil && got == want {
+			return
+		}
+		if s.usage(); time.Since(began) > timeout {
+			s.t.Fatalf("%s: got %q, %v; want %q", text, got, err, want)
+		}
+	}
+}
