@@ -41,8 +41,8 @@ func (n *Node) limitMemory() {
 	}
 	graph.SetSizeMax(n.sessions.Memory.Limit)
 	n.sessions.Memory.Heap = int64(heapShare * available)
-	if available > 0 && os.Getenv("GOMEMLIMIT") == "" {
-		debug.SetMemoryLimit(int64(limitShare * available))
+	if limit := n.cfg.Memory.processBytes(int64(available)); limit > 0 && os.Getenv("GOMEMLIMIT") == "" {
+		debug.SetMemoryLimit(limit)
 	}
 }
 
@@ -51,7 +51,9 @@ const paceMost = 512 << 20
 
 // openPace lets the collector run less often under heavy traffic.
 func (n *Node) openPace() (func(), error) {
-	return gcpace.Start(min(int64(paceShare*float64(availableMemory())), paceMost)).End, nil
+	cache := n.replicas.PageCache
+	cached := func() int64 { return cache.Stats().Used }
+	return gcpace.StartBeside(min(int64(paceShare*float64(availableMemory())), paceMost), cached).End, nil
 }
 
 // storeBuffer gives the bytes that the store of a busy database may gather before it

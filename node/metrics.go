@@ -73,6 +73,7 @@ func (s stateCollector) Collect(out chan<- prometheus.Metric) {
 	gauge(connectionsDesc, float64(connections))
 	gauge(memoryDesc, float64(n.sessions.Memory.Used()))
 	gauge(memoryLimitDesc, float64(n.sessions.Memory.Limit))
+	collectPageCache(out, n.replicas.PageCache.Stats())
 	gauge(fullDesc, truth(n.local.Room.Err() != nil))
 	gauge(freeDesc, float64(n.local.Room.Free()))
 	hits, misses := n.sessions.Engine.PlansFound()

@@ -55,6 +55,7 @@ func (n *Node) wire() {
 		Peers:       &n.peers,
 		System:      &n.system,
 		StoreBuffer: n.storeBuffer,
+		PageCache:   n.newPageCache(),
 		Config: replica.Config{
 			BlockedNets:  cfg.BlockedNets,
 			DataDir:      cfg.DataDir,

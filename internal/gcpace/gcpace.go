@@ -26,6 +26,8 @@ const defaultPercent = 100
 type Pacer struct {
 	most    int64 // bytes it may grant
 	granted int64
+	cached  func() int64
+	percent int       // as last set
 	last    time.Time // of the cycle before
 	ended   atomic.Bool
 }
@@ -33,11 +35,15 @@ type Pacer struct {
 // Start begins to watch the collector's cycles; at most so many bytes of garbage
 // are granted beside the live heap. It gives nil, which may be ended too, when
 // GOGC sets the pace.
-func Start(most int64) *Pacer {
+func Start(most int64) *Pacer { return StartBeside(most, func() int64 { return 0 }) }
+
+// StartBeside is Start for a heap of which cached bytes are a cache without pointers. They cost a cycle almost
+// nothing, so the heap need not double on their account.
+func StartBeside(most int64, cached func() int64) *Pacer {
 	if os.Getenv("GOGC") != "" || most < least {
 		return nil
 	}
-	p := &Pacer{most: most, last: time.Now()}
+	p := &Pacer{most: most, cached: cached, percent: defaultPercent, last: time.Now()}
 	p.watch()
 	return p
 }
@@ -60,11 +66,11 @@ func (p *Pacer) cycled() {
 		return
 	}
 	now := time.Now()
-	before := p.granted
 	p.granted = grant(p.granted, now.Sub(p.last), p.most)
 	p.last = now
-	if p.granted != 0 || before != 0 {
-		debug.SetGCPercent(percent(live(), p.granted))
+	if next := percentBeside(live(), p.cached(), p.granted); next != p.percent {
+		p.percent = next
+		debug.SetGCPercent(next)
 		if p.ended.Load() {
 			debug.SetGCPercent(defaultPercent)
 		}
@@ -87,6 +93,14 @@ func grant(now int64, since time.Duration, most int64) int64 {
 // percent gives the GOGC value that lets so much garbage be, and no less than Go's own.
 func percent(live, garbage int64) int {
 	return int(max(100*garbage/max(live, 1<<20), defaultPercent))
+}
+
+// percentBeside is percent where cached bytes count as a quarter.
+func percentBeside(live, cached, garbage int64) int {
+	if cached < least {
+		return percent(live, garbage)
+	}
+	return int(100 * max(garbage, live-min(cached, live)*3/4) / max(live, 1))
 }
 
 // live gives the bytes of the heap that the last cycle found in use.

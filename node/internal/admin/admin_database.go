@@ -381,7 +381,7 @@ func (c *commander) wait(ctx context.Context, d *catalog.Database, w ast.Wait) (
 			c, open := st[h][d.ID]
 			ok := !open
 			if now.ID != "" && !d.Offline {
-				ok = c.Applied > 0 && !c.Copying.Active // it has at least the first state
+				ok = c.Applied > 0 && !c.Copying.Active && c.Status != "starting" // it has the first state, with its indexes
 			}
 			all = all && ok
 			a := arrival{name: h, answers: st[h] != nil, there: ok}

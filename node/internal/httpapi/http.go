@@ -64,13 +64,14 @@ func writeJSON(w http.ResponseWriter, v any) {
 
 // clusterCopy is what the questions about a copy are answered from.
 type clusterCopy struct {
-	group   *consensus.Group // nil on a secondary
-	applied uint64
-	copying replication.CopyProgress
+	group    *consensus.Group // nil on a secondary
+	applied  uint64
+	copying  replication.CopyProgress
+	indexing bool // indexes that it came with do not answer yet
 }
 
 // loaded reports whether the copy serves reads.
-func (c clusterCopy) loaded() bool { return c.applied > 0 && !c.copying.Active }
+func (c clusterCopy) loaded() bool { return c.applied > 0 && !c.copying.Active && !c.indexing }
 
 // clusterCopy finds this server's copy of a database by its name or an alias.
 func (n *Server) clusterCopy(name string) (clusterCopy, bool) {
@@ -86,7 +87,7 @@ func (n *Server) clusterCopy(name string) (clusterCopy, bool) {
 	if d == nil {
 		return clusterCopy{}, false
 	}
-	return clusterCopy{d.Group, d.Store.Applied().Index, d.Copying()}, true
+	return clusterCopy{d.Group, d.Store.Applied().Index, d.Copying(), !d.Store.IndexesLoaded()}, true
 }
 
 // describeCopy gives the status of a copy; Neo4j has two names for its health.

@@ -139,7 +139,7 @@ func (n *Set) openDatabase(ctx context.Context, def catalog.Database) (*Replica,
 	if err := durable.Folder(dir); err != nil {
 		return nil, fmt.Errorf("make database folder: %w", err)
 	}
-	cfg := graphstore.Config{Dir: n.Path("databases", def.ID, "store"), Incarnation: def.Incarnation, Room: n.Room, Buffer: n.StoreBuffer(), Logger: n.Log}
+	cfg := graphstore.Config{Dir: n.Path("databases", def.ID, "store"), Incarnation: def.Incarnation, Room: n.Room, Buffer: n.StoreBuffer(), PageCache: n.PageCache, Logger: n.Log}
 	cfg.Strict, cfg.OnStopped = true, func(cause error) { n.quarantine(def, cause) }
 	overruled, err := n.SetAside(def.ID, cfg.Dir)
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"graticule/graphstore"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
 	"graticule/replication/consensus"
@@ -36,6 +37,7 @@ type Deps struct {
 	Peers       Peers
 	System      System
 	StoreBuffer func() int64
+	PageCache   *graphstore.PageCache // shared by all replicas
 	Config      Config
 	Dynamic     func() Dynamic
 }

@@ -37,7 +37,7 @@ func (n *Set) LocalStatus() map[string]Status {
 		s := Status{Status: "online", Applied: d.Store.Applied().Index}
 		if s.Copying = d.Copying(); s.Copying.Active {
 			s.Status = "store copying"
-		} else if s.Applied == 0 {
+		} else if s.Applied == 0 || !d.Store.IndexesLoaded() {
 			s.Status = "starting"
 		}
 		if state.ByID(id).Role(n.ID) != d.role {
