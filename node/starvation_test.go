@@ -76,3 +76,27 @@ func TestAnUpdatePulledInPartsCommitsBesideInserts(t *testing.T) {
 		t.Errorf("%d rows, %v", len(rows), err)
 	}
 }
+
+// The client is slower than the other writer, so without a reservation what it has read is always outdated.
+func TestARetriedReadModifyWriteCommitsBesideAHotWriter(t *testing.T) {
+	c := startCluster(t, "eu")
+	d := c.driver("bolt", c.members[0])
+	c.run(d, "CREATE (:Counter {n: 0})", nil)
+	defer c.writeSteadily(d, "MATCH (c:Counter) SET c.n = c.n + 1")()
+	attempt := func() error {
+		tx := c.begin(d)
+		defer func() { _ = tx.Close(t.Context()) }()
+		for _, query := range []string{"MATCH (c:Counter) RETURN c.n", "MATCH (c:Counter) SET c.n = 0"} {
+			if _, err := c.in(tx, query); err != nil {
+				return err
+			}
+			time.Sleep(50 * time.Millisecond) // the client's own work
+		}
+		return tx.Commit(t.Context())
+	}
+	if attempt() != nil {
+		if err := attempt(); err != nil {
+			t.Errorf("the retry: %v", err)
+		}
+	}
+}

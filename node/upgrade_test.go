@@ -22,7 +22,9 @@ const clusterLevelQuery = "CALL dbms.cluster.formatLevel() YIELD clusterLevel RE
 
 func TestIdempotencyKeysArePerUserOnceTheFormatLevelRises(t *testing.T) {
 	t.Parallel()
-	c := startClusterWith(t, func(i int, cfg *node.Config) { cfg.MaxFormatLevel = i }, "eu", "eu")
+	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.MaxFormatLevel = 1 }, "eu", "eu")
+	c.members[0].cfg.MaxFormatLevel = 0 // only now: it may bootstrap before it has seen the other server
+	c.restart()
 	d := c.driver("bolt", c.members[0])
 	c.run(d, "CREATE USER ann SET PASSWORD 'long enough' CHANGE NOT REQUIRED", nil)
 	c.run(d, "GRANT ROLE admin TO ann", nil)

@@ -76,6 +76,15 @@ func (c *Contender) Lost(a Attempt) {
 	}
 }
 
+// Interrupted records an attempt that failed before its end, unless a whole one is known. It was about to write,
+// presumably to something it had read.
+func (c *Contender) Interrupted(a Attempt) {
+	if c.losses == 0 {
+		a.Writes = slices.Concat(a.Writes, a.Reads)
+		c.Lost(a)
+	}
+}
+
 // Bulk tells whether the last lost attempt touched much data.
 func (c *Contender) Bulk() bool { return c.last.Bulk() }
 

@@ -60,6 +60,8 @@ func (t *tx) endContention() {
 	if t.identity.Text != "" && retryable(t.failure) {
 		if errors.Is(t.failure, graphstore.ErrDeadlock) {
 			t.lost(false)
+		} else if t.store != nil {
+			t.contender.Interrupted(t.attempt())
 		}
 		t.copy.Retries.Remember(t.identity, &t.contender)
 	}
