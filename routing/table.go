@@ -32,66 +32,58 @@ type Table struct {
 // own, where the transaction runs before it commits at the leader. With
 // analytics, Read holds secondaries only.
 func MakeTable(all []Candidate, region string, named, analytics bool) Table {
-	t := Table{Healthy: true, Route: routers(all)}
-	var readers, behind []Candidate
-	var leader *Candidate
-	for i := range all {
-		c := &all[i]
-		if !c.Alive {
-			t.Healthy = t.Healthy && c.Role == ""
-			continue
-		}
-		if c.Leader {
-			leader = c
-		}
-		switch {
-		case c.Role == "", analytics && c.Role != "secondary":
-		case c.Behind:
-			t.Healthy = false // so that it is asked for again soon
-			behind = append(behind, *c)
-		default:
-			readers = append(readers, *c)
-		}
+	servers := make([]Server, len(all))
+	for i, c := range all {
+		servers[i].Candidate = c
 	}
-	near := func(cs []Candidate) []Candidate {
-		own := slices.DeleteFunc(slices.Clone(cs), func(c Candidate) bool { return c.Region != region })
-		if len(own) > 0 {
-			return own
-		}
-		if len(cs) == 0 {
-			return nil
-		}
-		best := slices.MinFunc(cs, func(a, b Candidate) int { return int(a.RTT - b.RTT) })
-		return slices.DeleteFunc(slices.Clone(cs), func(c Candidate) bool { return c.Region != best.Region })
+	client := Client{Region: region, LocalWrites: named}
+	if analytics {
+		client.Policy = Analytics
 	}
-	nearest := near(readers)
-	if len(nearest) == 0 {
-		nearest = near(behind)
+	return new(Config).Table(servers, client)
+}
+
+// Table is MakeTable under these settings and the client's policy. A pinned client also writes on its readers.
+func (c *Config) Table(servers []Server, client Client) Table {
+	t := Table{Healthy: true}
+	eligible := servers
+	if Pins(client.Policy) {
+		eligible = only(servers, Server.secondary)
 	}
-	others := slices.DeleteFunc(slices.Clone(nearest), func(c Candidate) bool { return c.Leader })
-	if len(others) == 0 {
-		others = nearest
+	candidates := make([]Candidate, len(servers))
+	for i, s := range servers {
+		candidates[i] = s.Candidate
+		t.Healthy = t.Healthy && (s.Alive || s.Role == "")
 	}
-	for _, c := range others {
-		t.Read = append(t.Read, c.Address)
+	t.Route = routers(candidates)
+	for _, s := range c.readers(servers, client) {
+		t.Read = append(t.Read, s.Address)
 	}
+	leader := only(servers, func(s Server) bool { return s.Alive && s.Leader })
+	lagging := slices.ContainsFunc(eligible, func(s Server) bool { return s.serves() && s.Behind })
+	t.Healthy = t.Healthy && len(leader) > 0 && !lagging
 	switch {
-	case leader == nil:
-		t.Healthy = false
-	case named && leader.Region != region:
-		local := slices.DeleteFunc(near(readers), func(c Candidate) bool { return c.Region != region })
-		primaries := slices.DeleteFunc(slices.Clone(local), func(c Candidate) bool { return c.Role != "primary" })
-		if len(primaries) > 0 {
-			local = primaries
-		}
-		if len(local) == 0 {
-			local = []Candidate{*leader}
-		}
-		t.Write = append(t.Write, local[0].Address)
-	default:
-		t.Write = append(t.Write, leader.Address)
+	case client.Pinned:
+		t.Write = t.Read
+	case len(leader) > 0:
+		t.Write = []string{writer(eligible, leader[0], client).Address}
 	}
 	return t
+}
+
+func writer(servers []Server, leader Server, client Client) Server {
+	if client.LocalWrites && leader.Region != client.Region {
+		if best := writers(servers, client.Region); len(best) > 0 && best[0].Region == client.Region && best[0].current() {
+			return best[0]
+		}
+	}
+	return leader
+}
+
+// SingleAddress returns the table of a client that leaves routing to the servers behind one address.
+func SingleAddress(address string) Table {
+	one := []string{address}
+	return Table{Route: one, Read: one, Write: one, Healthy: true}
 }
 
 // routersMin is how many servers a driver is told to ask for tables, where there are
