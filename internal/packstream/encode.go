@@ -27,6 +27,7 @@ const (
 	tagDuration       = 0x45
 	tagPoint2D        = 0x58
 	tagPoint3D        = 0x59
+	tagUUID           = 0x55 // between servers only
 )
 
 // Options choose among the protocol's variants.
@@ -36,6 +37,7 @@ type Options struct {
 	Vectors    bool   // Bolt 6: vectors are structures, as they are between servers
 	Database   string // for element ids
 	Servers    bool   // between servers: a path is its nodes and its relationships
+	UUIDs      bool   // between servers at format level 2: UUIDs are structures
 
 	Replaced string // type of the last value that the protocol has no structure for; whoever reads it empties it
 }
@@ -169,6 +171,10 @@ func (o *Options) Append(dst []byte, v graph.Value) []byte {
 		}
 		return o.unknown(dst, fmt.Sprintf("VECTOR(%d, %v)", len(v.Coordinates()), v.Coordinate()))
 	case graph.KindUUID:
+		if o.UUIDs {
+			most, least := v.AsUUID()
+			return AppendInt(AppendInt(AppendStruct(dst, tagUUID, 2), int64(most)), int64(least))
+		}
 		return o.unknown(dst, "UUID")
 	}
 	return AppendNull(dst)

@@ -23,6 +23,14 @@ func (d *Decoder) structure(n, depth int) graph.Value {
 	if d.Servers && (tag[0] == tagNode || tag[0] == tagRelationship || tag[0] == tagPath) {
 		return d.entity(tag[0], n, depth)
 	}
+	if d.Servers && tag[0] == tagUUID && n == 2 {
+		most, least := d.value(depth+1), d.value(depth+1)
+		if most.Kind() != graph.KindInt || least.Kind() != graph.KindInt {
+			d.fail(ErrMalformed)
+			return graph.Null
+		}
+		return graph.UUIDOf(uint64(most.AsInt()), uint64(least.AsInt()))
+	}
 	if tag[0] == tagVector && (d.Vectors || d.Servers) {
 		return d.vector(n, depth)
 	}

@@ -65,6 +65,7 @@ var places = []place{
 	{"node/internal/failure", 6, 10},
 	{"node/internal/observe", 6, 20},
 	{"node/internal/local", 6, 30},
+	{"node/internal/proxy", 6, 20},
 	{"node/internal/peer", 6, 40},
 	{"node/internal/auth", 6, 50},
 	{"node/internal/system", 6, 60},
