@@ -57,6 +57,7 @@ func goldenCommands() []Command {
 			},
 			Events: []Event{{Time: 1, Kind: EventServerDown, Database: "placed", Server: "eu1", ServerID: "s1", Message: "m"}},
 		},
+		{PutRoles: []*Role{{Name: "bi", Pinned: true}}, PutUsers: []*User{{Name: "d", ID: "u4", Pinned: true}}},
 	}
 }
 

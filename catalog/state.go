@@ -52,6 +52,8 @@ type Role struct {
 	Name       string                `json:"name"`
 	Immutable  bool                  `json:"immutable,omitempty"`
 	Privileges []privilege.Privilege `json:"privileges"`
+
+	Pinned bool `json:"pinned,omitzero" level:"2"` // the queries of its users run on secondaries
 }
 
 // ServerOptions are what ENABLE SERVER and ALTER SERVER set.
@@ -115,6 +117,8 @@ type User struct {
 	Home           string `json:"home"`
 
 	Roles []string `json:"roles,omitempty"` // besides PUBLIC, by name
+
+	Pinned bool `json:"pinned,omitzero" level:"2"` // its queries run on secondaries
 }
 
 func newState() *State {

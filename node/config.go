@@ -13,6 +13,7 @@ import (
 	"unicode/utf8"
 
 	"graticule/node/internal/admin"
+	"graticule/routing"
 	"graticule/transport"
 )
 
@@ -37,6 +38,9 @@ type Config struct {
 	// is for all others.
 	LeadersStay bool
 	LeaderTags  map[string]string
+
+	// Routing says where the transactions of clients run.
+	Routing routing.Config
 
 	// AllowedDatabases are all that the server may hold, DeniedDatabases what it must not;
 	// at most one of them is given.

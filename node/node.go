@@ -89,7 +89,7 @@ func New(cfg Config) (*Node, error) {
 	n.local.Metrics = observe.NewMetrics()
 	n.sessions.Analytics = n.newAnalytics()
 	analytics := n.sessions.Analytics.Service
-	n.sessions.Engine = cypher.New(n.sessions.Procedures(n.serverProcedures(), n.admin.Procedures(), n.admin.PlacementProcedures(), analytics.Procedures()))
+	n.sessions.Engine = cypher.New(n.sessions.Procedures(n.serverProcedures(), n.admin.Procedures(), n.admin.PlacementProcedures(), n.admin.PinningProcedures(), analytics.Procedures()))
 	n.sessions.Engine.AddFunctions(analytics.Functions())
 	n.sessions.Engine.Log = n.local.Log
 	n.http.Query = queryapi.New(n.sessions.Backend())
@@ -290,13 +290,17 @@ func (n *Node) openBolt(group *errgroup.Group) (func(), error) {
 	}
 	together := func() bool {
 		state, _ := n.local.Catalog.State()
-		return state.Together()
+		return state.Together() || n.sessions.Proxies()
 	}
 	s := bolt.NewServer(bolt.Config{Backend: n.sessions.Backend(), Agent: "Neo4j/" + local.Neo4jVersion, TLS: n.boltTLS.config(), TLSOnly: n.cfg.TLSOnly, Room: n.sessions.Memory.Room, Together: together, Logger: n.local.Log})
+	n.sessions.Routed.Start()
 	group.Go(func() error { return s.Serve(l) })
 	return func() {
 		ctx, cancel := context.WithTimeout(context.Background(), shutdownGrace)
 		defer cancel()
+		var routed sync.WaitGroup
+		defer routed.Wait()
+		routed.Go(func() { n.sessions.Routed.Drain(ctx) })
 		if len(n.local.Members.Topology().Alive()) > 1 {
 			s.Leave(ctx) // while the port is open: drivers take one that refuses them for a failure
 		}

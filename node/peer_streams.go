@@ -24,6 +24,7 @@ func (n *Node) peerStreams() map[transport.Kind]peerStream {
 		transport.Admin:  {admitPerOperation, n.peers.ServeCall},
 		transport.Commit: {n.admitMembers, n.replicas.ServeCommit},
 		transport.Feed:   {n.admitFeed, n.untilDropped(n.replicas.ServeFeed)},
+		transport.Query:  {n.admitMembers, n.untilDropped(n.sessions.ServeRouted)},
 		transport.Raft:   {n.admitRaft, n.replicas.ServeRaft},
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"graticule/node/internal/session"
 	"graticule/node/internal/system"
 	"graticule/queryapi"
+	"graticule/routing"
 	"time"
 )
 
@@ -70,6 +71,7 @@ func (n *Node) wire() {
 			return replica.Dynamic{
 				BookmarkTimeout: cfg.BookmarkTimeout,
 				LeaderTag:       cfg.leaderTag,
+				MaxLag:          cfg.Routing.LagLimit(),
 				LeadersStay:     cfg.LeadersStay,
 			}
 		},
@@ -114,6 +116,7 @@ func (n *Node) wire() {
 			ParallelWorkers: cfg.ParallelWorkers,
 			Region:          cfg.Region,
 		},
+		Routing: func() *routing.Config { return &n.now().Routing },
 		Dynamic: func() session.Dynamic {
 			cfg := n.now()
 			return session.Dynamic{

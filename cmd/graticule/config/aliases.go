@@ -15,6 +15,7 @@ func families() []family {
 	return []family{
 		{leaderTag, "database", "Tag of the servers that should lead one database.", tagFor},
 		{"db.cluster.raft.leader_transfer.priority_group", "database", "The older name of `priority_tag`.", tagFor},
+		{routingPolicies, "name", "Rules that choose the readers of drivers with `?policy=<name>`.", routingPolicy},
 	}
 }
 

@@ -76,7 +76,7 @@ var foreignGroups = []foreignGroup{
 		dbms.cypher.forbid_shortestpath_common_nodes=true dbms.cypher.hints_error=false
 		dbms.cypher.lenient_create_relationship=false dbms.databases.seed_from_uri_providers
 		dbms.security.http_static_content_security_policy_header server.http_enabled_transports=HTTP1_1
-		server.http.x_forward.*=false dbms.routing.* dbms.routing_ttl initial.dbms.database_allocator
+		server.http.x_forward.*=false dbms.routing.* initial.dbms.database_allocator
 		causal_clustering.load_balancing.* causal_clustering.refuse_to_be_leader=false
 		causal_clustering.cluster_allow_reads_on_* causal_clustering.leadership_*`},
 

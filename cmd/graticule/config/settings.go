@@ -42,7 +42,7 @@ const (
 
 // settings lists every setting by its Neo4j name where Neo4j has one.
 func settings() []setting {
-	return []setting{
+	return append([]setting{
 		{"server.name", "", "Name of this server in SHOW SERVERS.", text(func(c *node.Config) *string { return &c.Name })},
 		{"server.directories.data", "data", "Folder of this server's data.", text(func(c *node.Config) *string { return &c.DataDir })},
 		{"server.directories.import", "", "The only folder that LOAD CSV reads files from; unset turns file URLs off.", text(func(c *node.Config) *string { return &c.ImportDir })},
@@ -128,7 +128,7 @@ func settings() []setting {
 		{"server.cluster.tls.private_key", "", "PEM key for the cluster port.", text(func(c *node.Config) *string { return &c.Identity.Key })},
 		{"server.cluster.tls.ca", "", "PEM authority that signs every server's cluster certificate.", text(func(c *node.Config) *string { return &c.Identity.CA })},
 		{"server.cluster.emulated_round_trips", "", "Round trips added on purpose: host:port=40ms, comma-separated.", kind{valid: "A comma-separated list of `host:port=duration`.", read: emulate}},
-	}
+	}, routingSettings()...)
 }
 
 // leaderTag is the setting that says which servers should lead.

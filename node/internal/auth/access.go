@@ -16,11 +16,12 @@ import (
 
 // Grants are what one user may do as the catalog says at one moment.
 type Grants struct {
-	state *catalog.State
-	User  *catalog.User
-	Roles []string       // PUBLIC among them; nil when everything is allowed
-	Set   *privilege.Set // nil: everything
-	Home  string         // id of the home database
+	state  *catalog.State
+	User   *catalog.User
+	Roles  []string       // PUBLIC among them; nil when everything is allowed
+	Set    *privilege.Set // nil: everything
+	Home   string         // id of the home database
+	Pinned bool           // to secondaries, directly or by a role
 
 	mu     sync.Mutex
 	rights map[string]*guard.Rights // by database
@@ -40,13 +41,14 @@ func (n *Authenticator) Grants(name string) (*Grants, error) {
 	if u == nil || u.Suspended {
 		return nil, Expired()
 	}
-	g := &Grants{state: state, User: u, rights: map[string]*guard.Rights{}, enters: map[string]bool{}}
+	g := &Grants{state: state, User: u, Pinned: u.Pinned, rights: map[string]*guard.Rights{}, enters: map[string]bool{}}
 	if state.Roles != nil { // a cluster of an earlier version lets everybody do everything until its leader has set up the roles
 		g.Roles = RolesOf(u)
 		var lists [][]privilege.Privilege
 		for _, r := range g.Roles {
 			if role := state.Roles[r]; role != nil {
 				lists = append(lists, role.Privileges)
+				g.Pinned = g.Pinned || role.Pinned
 			}
 		}
 		g.Set = privilege.NewSet(lists...)

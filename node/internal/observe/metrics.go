@@ -24,6 +24,7 @@ type Metrics struct {
 	Reruns     *prometheus.CounterVec
 	Failures   *prometheus.CounterVec
 	Logins     prometheus.Counter
+	Routed     prometheus.Counter
 	Syncs      prometheus.Histogram
 	Backups    *prometheus.GaugeVec
 	Checked    *prometheus.GaugeVec
@@ -55,6 +56,9 @@ func NewMetrics() Metrics {
 		}, []string{"code"}),
 		Logins: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "graticule_logins_refused_total", Help: "Logins with a wrong user or password, or of somebody who is locked out.",
+		}),
+		Routed: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "graticule_routed_statements_total", Help: "Statements of clients of this server that ran on another server.",
 		}),
 		Syncs: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name: "graticule_log_sync_seconds", Help: "Time to write entries of the raft logs to the disk and sync it.", Buckets: append([]float64{.0001, .0002}, buckets...),
@@ -103,7 +107,7 @@ func (m *Metrics) Forget(database string) {
 // Registry returns a registry of these metrics, those of the Go runtime, and the given collectors.
 func (m *Metrics) Registry(more ...prometheus.Collector) *prometheus.Registry {
 	r := prometheus.NewRegistry()
-	r.MustRegister(m.Statements, m.commits, m.refusals, m.Reruns, m.Failures, m.Logins, m.Syncs, m.Backups, m.Checked, m.CheckedAt, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	r.MustRegister(m.Statements, m.commits, m.refusals, m.Reruns, m.Failures, m.Logins, m.Routed, m.Syncs, m.Backups, m.Checked, m.CheckedAt, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	r.MustRegister(more...)
 	return r
 }

@@ -13,9 +13,6 @@ import (
 )
 
 const (
-	// behindMax is how old what a copy holds may be, as far as it knows, before
-	// drivers are sent to others.
-	behindMax = 10 * time.Second
 	// behindLook is how often a server looks whether one of its copies is.
 	behindLook = time.Second
 	// behindNamed is how many such databases gossip names; it stands for all when
@@ -32,14 +29,17 @@ func (d *Replica) behind() bool {
 		return true
 	}
 	if d.Feed == nil {
-		return d.Group.Silence() > behindMax
+		return d.Group.Silence() > d.n.Dynamic().MaxLag
 	}
 	lag := d.Feed.Lag()
 	if !lag.Heard {
 		lag.Silence = time.Since(d.since)
 	}
-	return max(lag.Behind, lag.Silence) > behindMax
+	return max(lag.Behind, lag.Silence) > d.n.Dynamic().MaxLag
 }
+
+// Lagging reports whether clients should be routed to another replica.
+func (d *Replica) Lagging() bool { return d.behind() }
 
 // tellBehind has the others know which copies here are behind: whoever makes a routing
 // table needs it, and asks nobody.

@@ -144,6 +144,9 @@ func (d *Replica) leaderHere() string {
 	return ""
 }
 
+// LeaderHint returns the leader as far as this server knows it without asking, or "".
+func (d *Replica) LeaderHint() string { return d.leaderHere() }
+
 // LeaderOf gives the server that leads a database, "" when nobody knows. It
 // asks all primaries at once, and listens to one that says it has begun to lead
 // meanwhile: one that is dead must not hold up the others.

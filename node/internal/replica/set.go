@@ -72,5 +72,6 @@ type Config struct {
 type Dynamic struct {
 	BookmarkTimeout time.Duration
 	LeaderTag       func(database string) string
+	MaxLag          time.Duration
 	LeadersStay     bool
 }

@@ -36,6 +36,13 @@ func (s *session) Run(ctx context.Context, cfg bolt.TxConfig, text string, param
 	if err != nil {
 		return nil, err
 	}
+	if r, err := t.dispatch(p, text, params); err != nil {
+		_ = t.fails(err)
+		t.end()
+		return nil, err
+	} else if r != nil {
+		return r, nil
+	}
 	t.write = p.Writes() && !p.Explain() && t.copy != nil // there is nothing to write on system
 	if err := t.awaitProjectable(p); err != nil {
 		_ = t.fails(err)

@@ -21,6 +21,7 @@ import (
 	"graticule/node/internal/failure"
 	"graticule/node/internal/local"
 	"graticule/node/internal/observe"
+	"graticule/node/internal/proxy"
 	"graticule/node/internal/replica"
 	"graticule/replication"
 	"graticule/routing"
@@ -35,7 +36,7 @@ type boltBackend struct{ n *Manager }
 func (b *boltBackend) Connect(_ context.Context, info bolt.ConnInfo) (bolt.Session, error) {
 	s := &session{n: b.n, info: info}
 	b.n.sessions.Store(s, struct{}{})
-	return loggedSession{s}, nil
+	return s.withRoutingWarnings(loggedSession{s}), nil
 }
 
 // Failure maps any error to what the client is told.
@@ -53,6 +54,8 @@ type session struct {
 	name atomic.Pointer[string] // of the user, for others to read
 
 	lastSpan telemetry.Span // root of its latest transaction, for the query log
+	proxied  bool           // it serves the client of another server
+	origin   *proxy.Request // what that server asked for
 }
 
 // Logon checks the credentials.
@@ -104,7 +107,7 @@ type tx struct {
 	cfg      bolt.TxConfig
 	grants   *auth.Grants // what its user may do
 	def      *catalog.Database
-	copy     *replica.Replica // nil on system
+	copy     *replica.Replica // nil on system, and when another server should run it
 	store    *graphstore.Tx
 	write    bool
 	version  int // of the language of its last statement
@@ -133,6 +136,9 @@ type tx struct {
 	fresh    bool   // the snapshot had all that was committed before
 	led      bool   // this server believed to lead when the snapshot was made
 	term     uint64 // in which it did; 0 when it was not ready to
+
+	route    route
+	routedTo atomic.Pointer[string] // the name of the other server that runs it, for others to read
 
 	attemptBegan time.Time            // when its snapshot was taken
 	contender    contention.Contender // its conflicts and its reservation
@@ -167,8 +173,8 @@ func (s *session) begin(ctx context.Context, cfg bolt.TxConfig, root rootSpan) (
 	root.database = def.Name
 	t = &tx{s: s, n: s.n, cfg: cfg, def: def, write: !cfg.Read, began: time.Now(), span: root, grants: acting}
 	if def.ID != local.SystemGroup {
-		if t.copy = s.n.Replicas.Get(def.ID); t.copy == nil {
-			return nil, status.New(status.DatabaseUnavailable, "08N09", "Database '%s' has no copy on this server. Use a neo4j:// address, so that the driver finds one.", def.Name)
+		if err := t.locate(); err != nil {
+			return nil, err
 		}
 	}
 	if err := t.awaitBookmarks(ctx, marks); err != nil {
@@ -253,7 +259,9 @@ func (t *tx) awaitBookmarks(ctx context.Context, marks routing.Bookmarks) error 
 			}
 		}
 	}
-	delete(marks, t.def.ID)
+	if t.copy != nil || t.def.ID == local.SystemGroup {
+		delete(marks, t.def.ID)
+	}
 	if len(marks) > othersMax { // most are of databases that were dropped
 		state, _ := t.n.Catalog.State()
 		known := map[string]bool{local.SystemGroup: true}
@@ -321,7 +329,7 @@ func (t *tx) execute(p *cypher.Prepared, params *graph.Map, now time.Time) (*cyp
 	if t.s.user != nil && t.s.user.ChangeRequired && !changesPassword(p) { // as at login, or changed since
 		return nil, t.mustChangePassword()
 	}
-	if t.copy == nil {
+	if t.def.ID == local.SystemGroup {
 		if err := p.CheckSystem(); err != nil {
 			return nil, err
 		}
@@ -355,6 +363,9 @@ func (t *tx) end() {
 		return
 	}
 	t.ended = true
+	if t.route.remote != nil {
+		t.route.remote.Close()
+	}
 	t.endContention()
 	t.endStrictRead()
 	if t.open != nil {
@@ -378,6 +389,10 @@ func (t *tx) bookmark() string {
 	others := t.others
 	if t.system.Index != 0 {
 		others = others.With(local.SystemGroup, replication.Position{Term: t.system.Term, Index: t.system.Index})
+	}
+	if t.copy == nil && t.def.ID != local.SystemGroup { // it has seen only the catalog here
+		p := t.applied()
+		return others.With(local.SystemGroup, replication.Position{Term: p.Term, Index: p.Index}).String()
 	}
 	p := t.position
 	if p.Index == 0 {

@@ -12,10 +12,11 @@ import (
 // takenForLeader tells whether a transaction was sent here as to the leader: in write
 // mode, by a driver that routes and has not named a region. Routing tables live for
 // minutes, and a server that leads no more passes writes on, so that drivers do not
-// learn of the next leader.
+// learn of the next leader. A pinned or routed transaction gets the same guarantee.
 func (t *tx) takenForLeader() bool {
 	route := t.s.info.RoutingContext
-	return route != nil && route["region"] == "" && !t.cfg.Read && t.copy != nil
+	strict := route != nil && route["region"] == "" || t.route.pinned || t.s.proxied && t.s.origin.Strict
+	return strict && !t.cfg.Read && t.copy != nil
 }
 
 // stalenessKey names in a transaction's metadata how old its snapshot may be:

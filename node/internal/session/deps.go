@@ -16,8 +16,10 @@ import (
 	"graticule/node/internal/auth"
 	"graticule/node/internal/gdshost"
 	"graticule/node/internal/local"
+	"graticule/node/internal/proxy"
 	"graticule/node/internal/replica"
 	"graticule/replication/consensus"
+	"graticule/routing"
 	"graticule/transport"
 )
 
@@ -37,6 +39,10 @@ type Manager struct {
 	queries  atomic.Uint64                     // statements run, for their ids
 	sessions sync.Map                          // of clients: *session
 	void     func() (*graphstore.Store, error) // the graph of statements that have none; opened on first use
+
+	Routed  proxy.Streams // transactions that run here for clients of other servers
+	gateway gateway
+	warned  atomic.Pointer[time.Time] // when unknown routing names were last logged
 }
 
 // Deps is what a Manager needs from the rest of the server. It is set once, before first use.
@@ -49,6 +55,7 @@ type Deps struct {
 	Admin    Admin
 	Config   Config
 	Dynamic  func() Dynamic
+	Routing  func() *routing.Config
 }
 
 // Peers is the part of peer.RPC that this package calls.

@@ -30,7 +30,7 @@ func (s *session) region() string {
 // distance is the emulated way from this server to a client, one way; there is none
 // without emulated round trips.
 func (s *session) distance() time.Duration {
-	if len(s.n.EmulatedRTT) == 0 {
+	if len(s.n.EmulatedRTT) == 0 || s.proxied {
 		return 0
 	}
 	region := s.region()

@@ -40,7 +40,7 @@ func (t *tx) Run(_ context.Context, text string, params *graph.Map) (bolt.Result
 	return r, nil
 }
 
-func (t *tx) run(text string, params *graph.Map) (*txResult, error) {
+func (t *tx) run(text string, params *graph.Map) (bolt.Result, error) {
 	if err := t.over(); err != nil { // ended between two statements: a short one would not notice
 		return nil, err
 	}
@@ -54,6 +54,9 @@ func (t *tx) run(text string, params *graph.Map) (*txResult, error) {
 	}
 	if err := t.admit(p); err != nil {
 		return nil, err
+	}
+	if r, err := t.dispatch(p, text, params); r != nil || err != nil {
+		return r, err
 	}
 	t.read.expectsWrite = p.Writes() && !p.Explain() && !p.Batches()
 	t.recall(text, params)
@@ -122,7 +125,7 @@ func (t *tx) Commit(ctx context.Context) (string, error) {
 	if t.position.Index != 0 {
 		t.s.travel(ctx)
 	}
-	return t.bookmark(), nil
+	return t.commitRouted()
 }
 
 func (t *tx) carryCommit() error {

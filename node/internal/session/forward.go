@@ -37,6 +37,9 @@ var errForwardLater = errors.New("the leader did not take the statement")
 // always older than those of the leader's own clients, would otherwise lose
 // every race for a contended node.
 func (n *Manager) forward(d *replica.Replica, j *job) (*bufferedResult, error) {
+	if j.t.route.pinned {
+		return nil, errForwardLater
+	}
 	leader := n.Replicas.LeaderOf(j.t.ctx, d.Placement())
 	m, ok := n.Members.Topology().Member(leader)
 	if !ok || leader == n.ID || j.prepared.Profiled() { // a profile tells of the server asked

@@ -50,7 +50,7 @@ func (n *Manager) Procedures(more ...[]*exec.Procedure) exec.Procedures {
 			Inputs: []string{"context", "database"}, Optional: 1, Outputs: []string{"ttl", "servers"}, Call: n.routingProcedure},
 	}
 	routing := exec.Declare("DBMS", "dbms.cluster.routing.getRoutingTable(context :: MAP, database = null :: STRING) :: (ttl :: INTEGER, servers :: LIST<MAP>)", "Returns the routing table of a database.", n.routingProcedure).OnSystem()
-	for _, list := range append(more, n.connectionProcedures(), n.lockProcedures(), []*exec.Procedure{routing}) {
+	for _, list := range append(more, n.connectionProcedures(), n.lockProcedures(), []*exec.Procedure{routing, n.roleProcedure()}) {
 		for _, p := range list {
 			out[strings.ToLower(p.Name)] = p
 		}

@@ -41,6 +41,10 @@ var (
 
 // trace begins the trace of a client's transaction, or continues the client's own.
 func (s *session) trace(ctx context.Context, names spanNames, cfg bolt.TxConfig) (context.Context, rootSpan) {
+	if s.proxied { // the gateway has the root span
+		ctx, span := s.n.Traces.Start(observe.WithSpan(ctx, s.origin.Span), "tx.routed")
+		return ctx, rootSpan{Span: span}
+	}
 	root := rootSpan{
 		client: s, name: names.bolt, traceparent: traceparent(cfg.Metadata), database: cfg.Database, began: time.Now(),
 	}

@@ -1,15 +1,20 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
 
 	"graticule/bolt"
 	"graticule/catalog"
+	"graticule/cypher/exec"
+	"graticule/graph"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peerauth"
 	"graticule/node/internal/replica"
+	"graticule/region"
+	"graticule/replication"
 	"graticule/routing"
 )
 
@@ -39,63 +44,128 @@ func (s *session) Route(ctx context.Context, req bolt.RouteRequest) (bolt.Routin
 	}
 }
 
-const (
-	tableTTL          = 300 * time.Second
-	tableTTLUnhealthy = 10 * time.Second
-)
-
 func (n *Manager) routingTable(ctx context.Context, def *catalog.Database, context map[string]string) (bolt.RoutingTable, error) {
-	state, _ := n.Catalog.State()
-	t := n.Members.Topology()
-	region, named := context["region"], context["region"] != ""
-	if !named {
-		region = n.Config.Region
-		for _, srv := range state.Servers {
-			if srv.Bolt == context["address"] {
-				region = srv.Region
-			}
+	cfg := n.Routing()
+	var table routing.Table
+	if cfg.RoutesOnServer(context["address"]) && n.Proxies() {
+		table = routing.SingleAddress(cmp.Or(context["address"], n.Members.Topology().Self().Bolt))
+	} else {
+		table = n.fullTable(ctx, cfg, def, context)
+	}
+	return bolt.RoutingTable{TTL: cfg.TTLOf(table), Database: def.Name, Route: table.Route, Read: table.Read, Write: table.Write}, nil
+}
+
+// fullTable is the table of a driver that does its own routing.
+func (n *Manager) fullTable(ctx context.Context, cfg *routing.Config, def *catalog.Database, context map[string]string) routing.Table {
+	leader, direct := n.findLeader(ctx, def)
+	servers := n.servers(def)
+	for i := range servers {
+		if s := &servers[i]; s.ID == leader {
+			s.Alive, s.Leader = true, true
 		}
 	}
-	leader, direct := "", true
+	client := routing.ClientOf(context, servers, n.Config.Region)
 	if def.ID == local.SystemGroup {
-		if g := n.System.Group(); g != nil {
-			leader, _ = g.Leader()
-		} else { // any enabled server passes changes on
-			servers := append([]string{n.ID}, n.System.LeaderCandidates()...)
-			if i := slices.IndexFunc(servers, func(id string) bool { return peerauth.Enabled(state, id) }); i >= 0 {
-				leader = servers[i]
-			}
+		if client.Pinned { // it has no secondaries, and no graph to keep off the primaries
+			client.Pinned, client.Policy = false, ""
 		}
-	} else if leader = n.Replicas.ReachedLeader(ctx, def); leader == "" {
-		leader, direct = n.Replicas.OthersLeader(ctx, def), false
+		return cfg.Table(servers, client)
 	}
-	var all []routing.Candidate
-	for _, srv := range state.Roster() {
-		m, ok := t.Member(srv.ID)
-		c := routing.Candidate{ID: srv.ID, Address: srv.Bolt, Region: srv.Region, Alive: srv.ID == n.ID || srv.ID == leader || (ok && m.State == 1), Role: def.Role(srv.ID), Leader: srv.ID == leader}
-		if def.ID == local.SystemGroup && peerauth.Enabled(state, srv.ID) {
-			c.Role = "primary"
+	client.Pinned = client.Pinned && n.FormatLevel() >= replication.Level2
+	table := cfg.Table(servers, client)
+	if client.Pinned {
+		if len(table.Read) == 0 { // drivers hide why a table is unusable; this server's answer to a statement says it
+			self := []string{n.Members.Topology().Self().Bolt}
+			table.Read, table.Write, table.Healthy = self, self, false
 		}
-		c.Behind = c.Role != "" && replica.IsBehind(m, def.ID)
-		c.RTT, _ = t.RTT(n.ID, srv.ID)
-		all = append(all, c)
+		return table
 	}
-	table := routing.MakeTable(all, region, named, context["policy"] == "analytics")
-	if i := slices.IndexFunc(all, func(c routing.Candidate) bool {
-		return named && slices.Contains(table.Write, c.Address) && c.ID != leader
-	}); i >= 0 && def.ID != local.SystemGroup {
+	if i := slices.IndexFunc(servers, func(s routing.Server) bool {
+		return client.LocalWrites && slices.Contains(table.Write, s.Address) && s.ID != leader
+	}); i >= 0 {
 		// The client's own region passes its writes on, unless it is cut off from the leader.
-		if all[i].ID != n.ID {
-			direct = n.Replicas.ReachedFrom(ctx, all[i].ID, def) == leader
+		if servers[i].ID != n.ID {
+			direct = n.Replicas.ReachedFrom(ctx, servers[i].ID, def) == leader
 		}
 		if !direct {
-			table = routing.MakeTable(all, region, false, context["policy"] == "analytics")
+			client.LocalWrites = false
+			table = cfg.Table(servers, client)
 			table.Healthy = false
 		}
 	}
-	out := bolt.RoutingTable{TTL: tableTTL, Database: def.Name, Route: table.Route, Read: table.Read, Write: table.Write}
-	if !table.Healthy {
-		out.TTL = tableTTLUnhealthy
+	return table
+}
+
+// findLeader returns the server that takes a database's writes, "" if none does, and whether this server reaches it.
+func (n *Manager) findLeader(ctx context.Context, def *catalog.Database) (leader string, direct bool) {
+	if def.ID != local.SystemGroup {
+		if leader = n.Replicas.ReachedLeader(ctx, def); leader != "" {
+			return leader, true
+		}
+		return n.Replicas.OthersLeader(ctx, def), false
 	}
-	return out, nil
+	if g := n.System.Group(); g != nil {
+		leader, _ = g.Leader()
+		return leader, true
+	}
+	state, _ := n.Catalog.State()
+	for _, id := range append([]string{n.ID}, n.System.LeaderCandidates()...) {
+		if peerauth.Enabled(state, id) { // any enabled server passes changes on
+			return id, true
+		}
+	}
+	return "", true
+}
+
+// servers describes the cluster for one database by the catalog and gossip, without its leader.
+func (n *Manager) servers(def *catalog.Database) []routing.Server {
+	state, _ := n.Catalog.State()
+	t := n.Members.Topology()
+	all := make([]routing.Server, 0, len(state.Servers))
+	for _, srv := range state.Roster() {
+		m, _ := t.Member(srv.ID)
+		c := routing.Candidate{ID: srv.ID, Address: srv.Bolt, Region: srv.Region, Role: def.Role(srv.ID)}
+		if def.ID == local.SystemGroup && peerauth.Enabled(state, srv.ID) {
+			c.Role = "primary"
+		}
+		c.Alive = srv.ID == n.ID || m.State == region.Alive
+		c.Behind = c.Role != "" && replica.IsBehind(m, def.ID)
+		c.RTT, _ = t.RTT(n.ID, srv.ID)
+		all = append(all, routing.Server{Candidate: c, Tags: srv.Tags})
+	}
+	return all
+}
+
+func (n *Manager) roleProcedure() *exec.Procedure {
+	const description = "The role of this server for a database: LEADER, FOLLOWER, READ_REPLICA or, without a replica, UNKNOWN."
+	return exec.Declare("DBMS", "dbms.cluster.role(database :: STRING) :: (role :: STRING)", description,
+		func(c *exec.ProcedureContext, a []graph.Value) ([][]graph.Value, error) {
+			name := ""
+			if a[0].Kind() == graph.KindString {
+				name = a[0].AsString()
+			}
+			def, err := n.Auth.VisibleDatabase(name, c.Server.(*tx).grants)
+			if err != nil {
+				return nil, err
+			}
+			return [][]graph.Value{{graph.String(n.roleFor(def))}}, nil
+		}).OnSystem()
+}
+
+func (n *Manager) roleFor(def *catalog.Database) string {
+	group := n.System.Group()
+	if def.ID != local.SystemGroup {
+		own := n.Replicas.Get(def.ID)
+		if own == nil {
+			return "UNKNOWN"
+		}
+		group = own.Group
+	}
+	switch {
+	case group == nil:
+		return "READ_REPLICA"
+	case group.IsLeader():
+		return "LEADER"
+	}
+	return "FOLLOWER"
 }

@@ -110,6 +110,9 @@ func (t *tx) Transactions(wanted []string) [][]graph.Value {
 		if x.commits.Load() {
 			details = "Its commit waits for the leader and a majority of the primaries."
 		}
+		if server := x.routedTo.Load(); server != nil {
+			details = "Routed to server '" + *server + "'."
+		}
 		waitsFor, waitTime := graph.MapOf(nil), graph.Null
 		if w, waits := blocked[number]; waits && state == "Running" {
 			state, queryState = "Blocked by: ["+transactionName(x.def.Name, w.Lock.Transaction)+"]", "waiting"
