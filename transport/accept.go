@@ -74,6 +74,7 @@ func (e *Endpoint) welcome(conn *quic.Conn) {
 
 // serve takes in the streams of a connection in the pool until it ends.
 func (e *Endpoint) serve(l *link, addr string) {
+	defer e.meter.watch(l)()
 	stop := context.AfterFunc(e.ctx, func() { _ = l.conn.CloseWithError(codeNone, "closing") })
 	defer stop()
 	if !l.dedicated {
@@ -121,6 +122,9 @@ func (e *Endpoint) handle(s *stream) {
 		return
 	}
 	_ = s.SetReadDeadline(time.Time{})
+	if plain := kind &^ compressedKind; plain != kind && compressible(plain) {
+		kind, s.records = plain, &records{stream: s.Stream}
+	}
 	h, ok := e.handlers.Load(kind)
 	if !ok {
 		if kind == Packet {

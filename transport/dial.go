@@ -51,6 +51,10 @@ func (e *Endpoint) DialDedicated(ctx context.Context, addr, want string, kind Ki
 
 // open opens a stream and writes its head.
 func (e *Endpoint) open(ctx context.Context, l *link, kind Kind, header []byte, onClose func(*stream)) (Conn, error) {
+	compress := e.compresses(l.server, kind)
+	if compress {
+		kind |= compressedKind
+	}
 	head, err := appendHead(make([]byte, 0, 3+len(header)), kind, header)
 	if err != nil {
 		return nil, err
@@ -69,6 +73,9 @@ func (e *Endpoint) open(ctx context.Context, l *link, kind Kind, header []byte, 
 	if _, err := s.Write(head); err != nil {
 		s.Reset()
 		return nil, err
+	}
+	if compress {
+		s.records = &records{stream: q}
 	}
 	return s, q.SetWriteDeadline(time.Time{})
 }

@@ -32,6 +32,8 @@ type Endpoint struct {
 	packets  atomic.Pointer[func(from string, b []byte)]
 	down     atomic.Pointer[func(server string, cause error)]
 	mail     mailboxes
+	compress atomic.Pointer[func(server string) bool]
+	meter    meter
 
 	ctx    context.Context
 	cancel context.CancelCauseFunc

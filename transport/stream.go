@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"io"
 	"net"
 	"sync"
 	"sync/atomic"
@@ -15,6 +16,7 @@ type stream struct {
 	link    *link
 	inbound bool          // opened by the peer: its credit is given back at Close
 	onClose func(*stream) // what a dedicated connection does after its only stream; may be nil
+	records *records      // nil unless the stream is compressed
 
 	writing   sync.Mutex // quic-go forbids Close while a Write runs
 	closed    atomic.Bool
@@ -25,7 +27,7 @@ var _ Conn = (*stream)(nil)
 
 // Read implements net.Conn.
 func (s *stream) Read(b []byte) (int, error) {
-	n, err := s.Stream.Read(b)
+	n, err := s.payload().Read(b)
 	if err != nil {
 		err = s.named(err)
 	}
@@ -35,12 +37,19 @@ func (s *stream) Read(b []byte) (int, error) {
 // Write implements net.Conn.
 func (s *stream) Write(b []byte) (int, error) {
 	s.writing.Lock()
-	n, err := s.Stream.Write(b)
+	n, err := s.payload().Write(b)
 	s.writing.Unlock()
 	if err != nil {
 		err = s.named(err)
 	}
 	return n, err
+}
+
+func (s *stream) payload() io.ReadWriter {
+	if s.records != nil {
+		return s.records
+	}
+	return s.Stream
 }
 
 func (s *stream) named(err error) error {
