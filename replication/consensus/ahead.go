@@ -154,7 +154,11 @@ type guardedPipeline struct {
 // AppendEntries sends entries.
 func (p guardedPipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
 	p.trans.guard(args)
-	return p.pipeline.AppendEntries(args, resp)
+	sent, err := p.pipeline.AppendEntries(args, resp)
+	if err == nil {
+		p.park(args)
+	}
+	return sent, err
 }
 
 // Close ends the pipeline and what was not answered.

@@ -373,6 +373,9 @@ func (g *Group) Entries(from uint64, maxBytes int) ([]replication.Entry, error) 
 func (g *Group) Checkpoint(dir string) (replication.Position, error) {
 	g.fsm.mu.Lock()
 	defer g.fsm.mu.Unlock()
+	if g.fsm.ctx.Err() != nil { // the machine may be closed
+		return replication.Position{}, raft.ErrRaftShutdown
+	}
 	return g.cfg.Machine.Checkpoint(dir)
 }
 
@@ -387,5 +390,7 @@ func (g *Group) Close() error {
 	g.log.awaitDisk(^uint64(0))
 	g.wire.Close()
 	g.wg.Wait()
+	g.fsm.mu.Lock() // waits for a checkpoint under way
+	defer g.fsm.mu.Unlock()
 	return err
 }

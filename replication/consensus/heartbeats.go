@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net"
 	"sync"
 	"time"
@@ -16,6 +17,9 @@ const (
 	// heartbeatsEvery is how long a heartbeat waits for those of other groups to the
 	// same server. Raft sends the next one 50 to 100 ms after the answer, or later.
 	heartbeatsEvery = 25 * time.Millisecond
+	// heartbeatGap is how long after its predecessor a heartbeat may still wait: the longest gap that the two delays
+	// above add up to. Waiting that long makes all groups fall into step, so that one message carries them all.
+	heartbeatGap = 125 * time.Millisecond
 	// heartbeatPatience is how long the answers of all groups wait for the last one.
 	heartbeatPatience = 20 * time.Millisecond
 )
@@ -32,7 +36,15 @@ type Heartbeats struct {
 	member func(group string) *Group
 
 	mu   sync.Mutex
-	next map[raft.ServerAddress][]*heartbeat // what the next message to a server carries
+	next map[raft.ServerAddress]*heartbeatBatch
+}
+
+// heartbeatBatch is the next message to a server.
+type heartbeatBatch struct {
+	beats []*heartbeat
+	due   time.Time
+	timer *time.Timer
+	sent  map[string]time.Time // when each group's last heartbeat left, if that was recently
 }
 
 // heartbeat is one of a group, on its way.
@@ -56,7 +68,7 @@ type (
 // NewHeartbeats makes the heartbeats of a server. The connections of network lead to
 // ServeConn of the other ones; member gives this server's member of a group, or nil.
 func NewHeartbeats(network Network, server string, member func(group string) *Group, log *slog.Logger) *Heartbeats {
-	h := &Heartbeats{wire: newWire(network, server, libraryLog(log, "heartbeats")), member: member, next: map[raft.ServerAddress][]*heartbeat{}}
+	h := &Heartbeats{wire: newWire(network, server, libraryLog(log, "heartbeats")), member: member, next: map[raft.ServerAddress]*heartbeatBatch{}}
 	h.wire.reply = h.reply
 	return h
 }
@@ -70,12 +82,7 @@ func (h *Heartbeats) Close() error { return h.wire.Close() }
 // send sends a heartbeat with others and waits for the answer, until done is closed.
 func (h *Heartbeats) send(to raft.ServerAddress, group string, q *raft.AppendEntriesRequest, a *raft.AppendEntriesResponse, done <-chan struct{}) error {
 	b := &heartbeat{group: []byte(group), term: q.Term, done: make(chan error, 1)}
-	h.mu.Lock()
-	if len(h.next[to]) == 0 {
-		time.AfterFunc(heartbeatsEvery, func() { h.deliver(to) })
-	}
-	h.next[to] = append(h.next[to], b)
-	h.mu.Unlock()
+	h.enqueue(to, b)
 	select {
 	case err := <-b.done:
 		if err == nil {
@@ -87,12 +94,37 @@ func (h *Heartbeats) send(to raft.ServerAddress, group string, q *raft.AppendEnt
 	}
 }
 
+// enqueue adds a heartbeat to the next message, which leaves when its most urgent one is due.
+func (h *Heartbeats) enqueue(to raft.ServerAddress, b *heartbeat) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	batch := h.next[to]
+	if batch == nil {
+		batch = &heartbeatBatch{timer: time.AfterFunc(heartbeatGap, func() { h.deliver(to) }), sent: map[string]time.Time{}}
+		h.next[to] = batch
+	}
+	wait := max(heartbeatsEvery, heartbeatGap-time.Since(batch.sent[string(b.group)]))
+	if due := time.Now().Add(wait); len(batch.beats) == 0 || due.Before(batch.due) {
+		batch.due = due
+		batch.timer.Reset(wait)
+	}
+	batch.beats = append(batch.beats, b)
+}
+
 // deliver sends what waits for a server.
 func (h *Heartbeats) deliver(to raft.ServerAddress) {
 	h.mu.Lock()
-	beats := h.next[to]
-	delete(h.next, to)
+	batch, now := h.next[to], time.Now()
+	beats := batch.beats
+	batch.beats = nil
+	maps.DeleteFunc(batch.sent, func(_ string, at time.Time) bool { return now.Sub(at) > heartbeatGap })
+	for _, b := range beats {
+		batch.sent[string(b.group)] = now
+	}
 	h.mu.Unlock()
+	if len(beats) == 0 { // the timer was set again as it fired
+		return
+	}
 	self := []byte(h.wire.server)
 	q := heartbeatsQuestion{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: self, Addr: self}, beats: beats}
 	var a heartbeatsAnswer

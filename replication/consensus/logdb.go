@@ -133,8 +133,9 @@ type groupLog struct {
 
 	mu          sync.Mutex // what follows
 	first, last uint64
-	discarded   uint64 // the last index of a snapshot that the log does not lead up to
-	cut         bool   // a suffix was removed, and what replaces it has not come yet
+	discarded   uint64        // the last index of a snapshot that the log does not lead up to
+	changed     chan struct{} // see changedFrom
+	cut         bool          // a suffix was removed, and what replaces it has not come yet
 
 	recent recentLogs
 	ahead  aheadOfDisk
@@ -309,6 +310,7 @@ func (g *groupLog) stored(es []*raft.Log) {
 		g.first = es[0].Index
 	}
 	g.last, g.cut = es[len(es)-1].Index, false
+	g.announceLocked()
 }
 
 // stallTicks is in how many parts watchStall counts.

@@ -23,6 +23,7 @@ type pipeline struct {
 	sure  atomic.Pointer[replication.Position] // what the member may take for committed, whatever raft has put into a message of that term
 	trip  atomic.Int64                         // the shortest time to an answer, as time.Duration; 0 before the first
 	done  chan struct{}
+	lost  chan struct{} // closes with the connection
 	once  sync.Once
 
 	next    atomic.Pointer[raft.AppendEntriesRequest] // the notice that waits for sending
@@ -65,6 +66,7 @@ func (a *appending) end(err error) { a.err = err; a.answer.Done() }
 
 func newPipeline(l *link) *pipeline {
 	p := &pipeline{link: l, due: make(chan *appending, rpcsInFlight), ready: make(chan raft.AppendFuture, rpcsInFlight), done: make(chan struct{}), sending: make(chan struct{}, 1)}
+	p.lost = make(chan struct{})
 	go p.read()
 	return p
 }
@@ -172,6 +174,7 @@ func (p *pipeline) Close() error {
 func (p *pipeline) read() {
 	lost := p.answers()
 	p.link.close()
+	close(p.lost)
 	for {
 		select {
 		case a := <-p.due:
