@@ -65,6 +65,8 @@ type Config struct {
 	// RaftLogBytes is by how much a database's raft log grows between two snapshots, unless the database is larger;
 	// default 256 MiB.
 	RaftLogBytes int64
+	// NoCompression turns off the compression of streams that this server opens to other regions.
+	NoCompression bool
 
 	// SelfHealingGracePeriod is how long a server may be unreachable before its replicas are replaced; default 5
 	// minutes, below 0 never.

@@ -227,6 +227,7 @@ func (n *Node) openNetwork(group *errgroup.Group, work context.Context) (func(),
 func (n *Node) answerServers() (func(), error) {
 	n.local.Heartbeats = consensus.NewHeartbeats(n.peers.RaftNetwork(peer.HeartbeatsGroup), n.local.ID, n.replicas.Group, n.local.Log)
 	n.attachKeys()
+	n.local.Network.CompressTo(n.compressesTo)
 	n.servePeers()
 	return func() { n.local.Heartbeats.Close() }, nil
 }

@@ -13,6 +13,7 @@ import (
 )
 
 type options struct {
+	duration                          time.Duration
 	binary, dir, backup, then         string
 	port, voters, clients, megabytes  int
 	seed                              uint64
@@ -38,6 +39,7 @@ func main() {
 	flag.IntVar(&o.megabytes, "megabytes", 1100, "catch-up: size of the database")
 	flag.StringVar(&o.backup, "backup", "", "catch-up: absolute path of the database's backup, generated if missing")
 	flag.StringVar(&o.then, "then", "", "catch-up: a shell command to run against the demo afterwards")
+	flag.DurationVar(&o.duration, "duration", 0, "history: go on with faults for this long at least")
 	timeout := flag.Duration("timeout", time.Hour, "for all scenarios together")
 	flag.Parse()
 	log.SetFlags(log.Ltime)
@@ -50,6 +52,7 @@ func run(o options, names []string, timeout time.Duration) (err error) {
 	scenarios := map[string]func(context.Context, options) error{
 		"history": checkHistory, "reads": checkReads, "slow-copy": checkSlowCopy, "catch-up": checkCatchUp,
 		"region-loss": checkRegionLoss, "churn": checkChurn,
+		"relay": checkRelay,
 	}
 	if len(names) == 0 {
 		return errors.New("name a scenario; see docs/fault-testing.md")

@@ -35,7 +35,7 @@ var faultKinds = []struct {
 	{"outrun the log", fault.outrun},
 }
 
-// injectFaults goes through all kinds of faults, in a new order each round, until both quotas are met.
+// injectFaults goes through all kinds of faults, in a new order each round, until all quotas are met.
 func injectFaults(ctx context.Context, c *cluster, committed *atomic.Int64) (count int64, err error) {
 	for _, s := range c.servers { // from now on secondaries may be promoted
 		text := fmt.Sprintf("ALTER SERVER 'server%d' SET OPTIONS {modeConstraint: 'NONE'}", s.index)
@@ -44,7 +44,11 @@ func injectFaults(ctx context.Context, c *cluster, committed *atomic.Int64) (cou
 		}
 	}
 	random := rand.New(rand.NewPCG(c.seed, 1<<32))
-	for order := []int(nil); count < c.faults || committed.Load() < c.transactions; order, count = order[1:], count+1 {
+	began := time.Now()
+	more := func() bool {
+		return count < c.faults || committed.Load() < c.transactions || time.Since(began) < c.duration
+	}
+	for order := []int(nil); more(); order, count = order[1:], count+1 {
 		if len(order) == 0 {
 			order = random.Perm(len(faultKinds))
 		}

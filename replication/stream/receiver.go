@@ -11,6 +11,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"sync"
 	"time"
 
 	"graticule/internal/idle"
@@ -36,6 +37,10 @@ type Receiver struct {
 
 	progress Progress
 	copying  transfer.Tracker
+	backlog  backlog
+
+	machine sync.Mutex // held during Apply, Checkpoint and Restore
+	stopped bool       // Run has returned, so the machine may be closed; guarded by machine
 
 	// Owned by Run.
 	target  uint64 // the index at which a store copy is complete; 0 until the source has said
@@ -51,6 +56,11 @@ func (r *Receiver) Copying() replication.CopyProgress { return r.copying.Progres
 
 // Run connects, and connects again, until ctx ends or the machine stops (replication.ErrStopped).
 func (r *Receiver) Run(ctx context.Context) {
+	defer func() {
+		r.machine.Lock()
+		defer r.machine.Unlock()
+		r.stopped = true
+	}()
 	delay := retryMin
 	var streak failures.Streak
 	for ctx.Err() == nil {
@@ -152,6 +162,7 @@ func (r *Receiver) mark(body []byte) error {
 	}
 	committed := binary.BigEndian.Uint64(body)
 	r.progress.committed(committed)
+	r.backlog.add(nil) // ages it
 	if r.target == 0 {
 		r.target = committed
 	}
@@ -174,6 +185,9 @@ func (r *Receiver) apply(ctx context.Context, body []byte) error {
 	if err := r.Room.Await(ctx); err != nil { // the sender waits meanwhile
 		return err
 	}
+	r.backlog.add(entries) // first: the applied index wakes the relay
+	r.machine.Lock()
+	defer r.machine.Unlock()
 	began := time.Now()
 	if _, err := r.Machine.Apply(entries); err != nil {
 		return err
@@ -201,6 +215,8 @@ func (r *Receiver) restore(
 	if _, err := io.Copy(io.Discard, body); err != nil {
 		return fmt.Errorf("read the rest of the checkpoint: %w", err)
 	}
+	r.machine.Lock()
+	defer r.machine.Unlock()
 	if err := r.Machine.Restore(r.staging()); err != nil {
 		return err
 	}

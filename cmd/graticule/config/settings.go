@@ -109,6 +109,7 @@ func settings() []setting {
 		{"gds.secondaries_only", "false", "Refuse analytics on databases without secondaries, instead of running it on a primary.", boolean(func(c *node.Config) *bool { return &c.Analytics.SecondariesOnly })},
 		{"graticule.temporary_files.max", "10g", "Most space that temporary files of queries may take.", size(func(c *node.Config) *int64 { return &c.Memory.Spill })},
 		{"server.memory.pagecache.size", "0", "Memory for the graphs and indexes of all databases, at most half of what is available; 0 means a quarter.", size(func(c *node.Config) *int64 { return &c.Memory.PageCache })},
+		{"server.cluster.compression.enabled", "true", "Whether graph data on streams that this server opens to other regions is compressed.", negated(func(c *node.Config) *bool { return &c.NoCompression })},
 		{"db.cluster.raft.log.retained_size", "256m", "Raft log kept behind a snapshot, and written between two; a larger database uses its own size.", size(func(c *node.Config) *int64 { return &c.RaftLogBytes })},
 		{"server.disk.free.min", "128m", "Writes are refused while less than this is free on the volume of the data folder.", size(func(c *node.Config) *int64 { return &c.Disk.Low })},
 		{"server.disk.reserve", "32m", "Space kept in a file of the data folder, given back for what is under way when the volume is full.", size(func(c *node.Config) *int64 { return &c.Disk.Reserve })},

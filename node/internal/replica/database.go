@@ -48,6 +48,8 @@ type Replica struct {
 	stop  context.CancelFunc
 	wg    sync.WaitGroup
 
+	upstream atomic.Pointer[feedConn] // the latest feed from a primary
+
 	origin    [16]byte           // of this server's commits: its id
 	Retries   contention.Retries // explicit transactions that failed with one
 	Writers   writers            // while this server leads

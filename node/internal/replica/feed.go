@@ -25,12 +25,13 @@ const (
 	feedSilence = 3 * time.Second
 )
 
-// feedSource is a primary that could feed a secondary.
+// feedSource is a server that could feed a secondary.
 type feedSource struct {
 	id      string
 	near    bool // in the secondary's region
 	rtt     time.Duration
 	touches bool // it knows a leader, so it hears of new commits
+	relay   bool // it is a secondary
 }
 
 // orderSources puts the primary to be fed by first. The nearest one of those that
@@ -95,7 +96,7 @@ func (d *Replica) dialFeed(ctx context.Context) (net.Conn, error) {
 		return nil, failure.ErrNoAnswer
 	}
 	var last error = failure.ErrNoAnswer
-	sources := d.feedSources(ctx, def)
+	sources := d.withRelay(ctx, d.feedSources(ctx, def))
 	if i := slices.IndexFunc(sources, func(s feedSource) bool { return s.id == d.from && s.touches }); i > 0 && d.Copying().Bytes > 0 {
 		sources[0], sources[i] = sources[i], sources[0] // another server has other files, so the copy would start over
 	}
@@ -119,6 +120,9 @@ func (d *Replica) dialFeed(ctx context.Context) (net.Conn, error) {
 		d.n.Log.Log(ctx, level, "fed by", "database", d.Def.Name, "server", m.Name, "region", m.Region, "choice", i+1)
 		watched := &feedConn{Conn: c, done: make(chan struct{})}
 		d.halt.fed(watched)
+		if !source.relay {
+			d.upstream.Store(watched)
+		}
 		go d.reviewFeed(ctx, def, source.id, watched)
 		go d.checkHistory(ctx, def, d.Store.Applied(), watched)
 		return watched, nil
@@ -176,6 +180,10 @@ func (d *Replica) reviewFeed(ctx context.Context, def *catalog.Database, source 
 		m, ok := d.n.Members.Topology().Member(source)
 		if ok && m.Region == d.n.Config.Region || d.Copying().Active {
 			continue
+		}
+		if relay, _ := d.findRelay(ctx); relay != "" && relay < d.n.ID {
+			c.Close()
+			return
 		}
 		if all := d.feedSources(ctx, def); len(all) > 0 && all[0].id != source && all[0].touches {
 			c.Close()

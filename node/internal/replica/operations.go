@@ -17,6 +17,7 @@ func (n *Set) Register(ops peer.Operations) {
 	// Topology: any server makes routing tables and answers SHOW DATABASES.
 	ops.Handle("status", peerauth.Joiners, n.opStatus)
 	ops.Handle("members", peerauth.Joiners, n.opMembers)
+	ops.Handle("relay", peerauth.Members, n.opRelay)
 	ops.Handle("leader", peerauth.Joiners, n.opKnownLeader)
 	ops.Handle("led", peerauth.Joiners, n.opReachableLeader)
 	ops.Handle("leads", peerauth.Joiners, n.opIsLeader)

@@ -46,17 +46,22 @@ func (n *Set) ServeFeed(ctx context.Context, header []byte, c transport.Conn) {
 	defer c.Close()
 	stop := context.AfterFunc(ctx, c.Reset)
 	defer stop()
-	g := n.Group(string(header))
-	if g == nil {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	var source stream.Source
+	if g := n.Group(string(header)); g != nil {
+		source = g
+		go endSilentFeed(ctx, g, c.Reset)
+	} else if d := n.Get(string(header)); d != nil && d.Feed != nil {
+		source = d.Feed.Relay()
+		go d.endStaleRelay(ctx, c.Reset)
+	} else {
 		c.Reset()
 		return
 	}
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	go endSilentFeed(ctx, g, c.Reset)
 	progress := &stream.Progress{}
 	defer n.Feeds.add(feed{Database: string(header), Subscriber: c.Peer(), Progress: progress})()
-	if err := stream.Serve(ctx, c, g, n.Path(local.Checkpoints), progress, n.shipped(string(header), c.Peer())); err != nil {
+	if err := stream.Serve(ctx, c, source, n.Path(local.Checkpoints), progress, n.shipped(string(header), c.Peer())); err != nil {
 		n.Log.Debug("a feed ended", "database", string(header), "subscriber", c.Peer(), "error", err)
 	}
 }
