@@ -6,6 +6,10 @@ import (
 	"github.com/hashicorp/raft"
 )
 
+// parkAfter is how long a sender must have had no news. Raft has processed the last response by then, so a leadership
+// transfer does not need the sender.
+const parkAfter = time.Second
+
 // parkMax bounds how long an idle sender is parked, and so how late it notices that its term has ended.
 const parkMax = 5 * time.Second
 
@@ -13,6 +17,9 @@ const parkMax = 5 * time.Second
 // otherwise wake every commitTick to build a message without news. New entries and a lost connection release it at once.
 func (p guardedPipeline) park(q *raft.AppendEntriesRequest) {
 	if len(q.Entries) > 0 || p.known.Load() < q.PrevLogEntry {
+		p.active = time.Now()
+	}
+	if time.Since(p.active) < parkAfter {
 		return
 	}
 	select {

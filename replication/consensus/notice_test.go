@@ -92,3 +92,14 @@ func TestAFewCommitsAreNotHeldBack(t *testing.T) {
 }
 
 func TestNothingIsLostOnALAN(t *testing.T) { neverLost(t, hop, 2*hop, 3*hop) }
+
+func TestParkedSendersDelayNothing(t *testing.T) {
+	nearby(t, three, func(t *testing.T, w *world, g *Group) {
+		time.Sleep(2 * parkAfter)
+		if took, _ := w.commits(g, 1); took != 2*hop {
+			t.Errorf("the first commit after a pause took %v", took)
+		}
+		time.Sleep(2 * parkAfter)
+		w.led("slow")
+	})
+}

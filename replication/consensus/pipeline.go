@@ -33,7 +33,8 @@ type pipeline struct {
 
 	owed atomic.Pointer[raft.AppendEntriesRequest] // the last notice that found no place
 
-	waiting bool // a delayed notice is pending; guarded by followers.mu
+	active  time.Time // when there was last news for the member; only raft's sender uses it
+	waiting bool      // a delayed notice is pending; guarded by followers.mu
 }
 
 // noticesMax is how many messages may be on their way for a notice to follow them: the

@@ -17,6 +17,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"graticule/internal/testing/golden"
 	"graticule/replication"
 )
 
@@ -267,6 +268,16 @@ func TestLargeMessageOutlastsTheTimeout(t *testing.T) {
 			t.Error(err)
 		}
 	})
+}
+
+func TestGoldenLevel2Frames(t *testing.T) {
+	offer, err := appendQuestion(nil, messageSnapshotOffer, &raft.InstallSnapshotRequest{Term: 3, LastLogIndex: 301, Size: 9})
+	var replies bytes.Buffer
+	if err := errors.Join(err, writeRawFrame(&replies, messageInventory, []byte("a 16-byte block.")),
+		writeRawFrame(&replies, messageKeepAlive, nil)); err != nil {
+		t.Fatal(err)
+	}
+	golden.Check(t, "level2.golden", golden.Bytes{Name: "offer", Data: offer}, golden.Bytes{Name: "replies", Data: replies.Bytes()})
 }
 
 func TestRepeatedRaftErrorsWarn(t *testing.T) {

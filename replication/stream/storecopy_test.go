@@ -16,6 +16,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"graticule/internal/testing/golden"
 	"graticule/replication"
 )
 
@@ -118,6 +119,12 @@ func TestLevel1SubscribesWithAPlainHello(t *testing.T) {
 	if err := r.subscribe(&sent); err != nil || !bytes.Equal(sent.Bytes(), appendFrame(nil, frameHello, make([]byte, 8))) {
 		t.Errorf("sent %x (%v)", sent.Bytes(), err)
 	}
+}
+
+func TestGoldenLevel2Frames(t *testing.T) {
+	golden.Check(t, "level2.golden",
+		golden.Bytes{Name: "inventory", Data: appendFrame(nil, frameInventory, []byte("a 16-byte block."))},
+		golden.Bytes{Name: "delta", Data: appendFrame(nil, frameDelta, []byte{0, 0, 0, 1, 0, 0, 0, 0})})
 }
 
 func TestRepeatedFailuresWarnOnceAMinute(t *testing.T) {
