@@ -36,6 +36,7 @@ func BenchmarkContention(b *testing.B) {
 		} {
 			b.Run(at.name+"/"+bulk.name, func(b *testing.B) {
 				measure := func(contended bool) time.Duration {
+					mustQuery(b, at.driver, "neo4j", "CREATE (:Barrier)") // catches up with the inserts of the run before
 					mustQuery(b, at.driver, "neo4j",
 						"MATCH (i:Item) WITH count(i) AS n UNWIND range(n + 1, "+items+") AS id CREATE (:Item {id: id})")
 					if contended {
