@@ -40,6 +40,8 @@ type Database struct {
 	Language    int    `json:"language,omitempty"`
 	ReadOnly    bool   `json:"readOnly,omitempty"`
 	Offline     bool   `json:"offline,omitempty"`
+
+	Policy catalog.Policy `json:"policy,omitzero"`
 }
 
 // Of exports a state, with every list sorted by name.
@@ -51,7 +53,7 @@ func Of(s *catalog.State) *System {
 	for _, d := range s.Sorted() {
 		out.Databases = append(out.Databases, Database{
 			Name: d.Name, Primaries: d.Primaries, Secondaries: d.Secondaries,
-			Language: d.Language, ReadOnly: d.ReadOnly, Offline: d.Offline,
+			Language: d.Language, ReadOnly: d.ReadOnly, Offline: d.Offline, Policy: d.Policy,
 		})
 	}
 	return out

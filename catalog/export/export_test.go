@@ -16,9 +16,11 @@ const hash = "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAA
 func example() *catalog.State {
 	return &catalog.State{
 		Default: "orders", Allocation: catalog.Allocation{Primaries: 3},
-		Databases: map[string]*catalog.Database{"orders": {Name: "orders", Primaries: 3, Language: 25, ReadOnly: true}},
-		Aliases:   map[string]*catalog.Alias{"shop": {Name: "shop", Target: "orders"}},
-		Users:     map[string]*catalog.User{"ada": {Name: "ada", Hash: hash, Roles: []string{"admin"}}},
+		Databases: map[string]*catalog.Database{"orders": {
+			Name: "orders", Primaries: 3, Language: 25, ReadOnly: true, Policy: catalog.Policy{AllowedRegions: []string{"eu"}},
+		}},
+		Aliases: map[string]*catalog.Alias{"shop": {Name: "shop", Target: "orders"}},
+		Users:   map[string]*catalog.User{"ada": {Name: "ada", Hash: hash, Roles: []string{"admin"}}},
 		Roles: map[string]*catalog.Role{"admin": {Name: "admin", Privileges: []privilege.Privilege{
 			{Action: "access", Resource: "database", Graph: "*", Segment: "database"},
 		}}},

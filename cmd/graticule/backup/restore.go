@@ -13,17 +13,18 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"graticule/catalog"
 	"graticule/catalog/export"
 	"graticule/cmd/graticule/internal/httpclient"
 	"graticule/internal/objectstore"
 )
 
 type restoreOptions struct {
-	login                  httpclient.Flags
-	from, to, until        string
-	replace                []string
-	primaries, secondaries int
-	dryRun                 bool
+	login                   httpclient.Flags
+	from, to, until         string
+	replace                 []string
+	primaries, secondaries  int
+	dryRun, ignorePlacement bool
 }
 
 // RestoreCommand returns `graticule restore`.
@@ -49,6 +50,7 @@ The servers read the backups themselves, so they need access to the bucket or fo
 	f.StringSliceVar(&o.replace, "replace", nil, "existing databases that may be replaced; their data is lost")
 	f.IntVar(&o.primaries, "primaries", -1, "primaries of each database; -1 keeps what it had")
 	f.IntVar(&o.secondaries, "secondaries", -1, "secondaries of each database; -1 keeps what it had")
+	f.BoolVar(&o.ignorePlacement, "ignore-placement", false, "drop survival goals, allowed regions and secondaries per region")
 	f.BoolVar(&o.dryRun, "dry-run", false, "print which files would be restored, and change nothing")
 	o.login.Register(f)
 	return cmd
@@ -176,7 +178,14 @@ func (o *restoreOptions) restoreDatabase(ctx context.Context, server *httpclient
 		}
 		seed = (&url.URL{Scheme: "file", Path: path}).String()
 	}
-	parameters := map[string]any{"name": d.Name, "options": map[string]any{"seedURI": seed}}
+	if o.ignorePlacement {
+		d.Policy = catalog.Policy{}
+	}
+	options := struct {
+		catalog.Policy        // its JSON keys are the names of the options
+		Seed           string `json:"seedURI"`
+	}{d.Policy, seed}
+	parameters := map[string]any{"name": d.Name, "options": options}
 	for _, statement := range o.statements(d) {
 		// Cypher 5 reports the outcome of WAIT as one row per server.
 		replicas, err := server.System(ctx, "CYPHER 5 "+statement+" WAIT 86400 SECONDS", parameters)
