@@ -1,0 +1,4 @@
+variable "package" {
+  description = "A Linux archive from `make dist`."
+  type        = string
+}

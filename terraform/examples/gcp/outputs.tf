@@ -1,0 +1,20 @@
+output "endpoints" {
+  description = "Where drivers and browsers connect."
+  value = {
+    global    = module.cluster.uri
+    regional  = module.cluster.regional_uris
+    analytics = module.cluster.analytics_uri
+    console   = module.cluster.console_url
+  }
+}
+
+output "admin_password" {
+  description = "Password of the user neo4j."
+  value       = module.cluster.admin_password
+  sensitive   = true
+}
+
+output "ca_certificate" {
+  description = "The authority that clients must trust."
+  value       = module.cluster.ca_certificate
+}

@@ -1,0 +1,64 @@
+# Outbound access of new VPCs, for the bucket, the secrets and the trace collector. Queries and replication do not
+# depend on it, so one NAT gateway per region is enough.
+
+resource "aws_internet_gateway" "egress" {
+  for_each = local.new_networks
+
+  region = each.key
+  vpc_id = aws_vpc.region[each.key].id
+}
+
+resource "aws_subnet" "egress" {
+  for_each = local.new_networks
+
+  region            = each.key
+  vpc_id            = aws_vpc.region[each.key].id
+  availability_zone = "${each.key}${each.value.zones[0]}"
+  cidr_block        = cidrsubnet(each.value.cidr, 3, 7)
+  tags              = { Name = "${var.name}-egress" }
+}
+
+resource "aws_route_table" "egress" {
+  for_each = local.new_networks
+
+  region = each.key
+  vpc_id = aws_vpc.region[each.key].id
+
+  route {
+    cidr_block = "0.0.0.0/0"
+    gateway_id = aws_internet_gateway.egress[each.key].id
+  }
+}
+
+resource "aws_route_table_association" "egress" {
+  for_each = local.new_networks
+
+  region         = each.key
+  subnet_id      = aws_subnet.egress[each.key].id
+  route_table_id = aws_route_table.egress[each.key].id
+}
+
+resource "aws_eip" "egress" {
+  for_each = local.new_networks
+
+  region = each.key
+  domain = "vpc"
+}
+
+resource "aws_nat_gateway" "egress" {
+  for_each = local.new_networks
+
+  region        = each.key
+  subnet_id     = aws_subnet.egress[each.key].id
+  allocation_id = aws_eip.egress[each.key].id
+  depends_on    = [aws_internet_gateway.egress]
+}
+
+resource "aws_route" "egress" {
+  for_each = local.new_networks
+
+  region                 = each.key
+  route_table_id         = aws_route_table.private[each.key].id
+  destination_cidr_block = "0.0.0.0/0"
+  nat_gateway_id         = aws_nat_gateway.egress[each.key].id
+}

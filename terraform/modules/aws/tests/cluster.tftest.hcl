@@ -1,0 +1,59 @@
+mock_provider "aws" {
+  mock_resource "aws_lb" {
+    defaults = { arn = "arn:aws:elasticloadbalancing:eu-west-1:123456789012:loadbalancer/net/test/1" }
+  }
+  mock_resource "aws_lb_target_group" {
+    defaults = { arn = "arn:aws:elasticloadbalancing:eu-west-1:123456789012:targetgroup/test/1" }
+  }
+  mock_resource "aws_network_interface" {
+    defaults = { private_ip = "10.1.0.10" }
+  }
+}
+
+variables {
+  domain  = "graph.test"
+  survive = "region"
+  regions = {
+    eu-west-1 = { cidr = "10.1.0.0/20", analytics = 1, analytics_size = "large" }
+    us-east-1 = { cidr = "10.2.0.0/20" }
+    ap-south-1 = {
+      cidr    = "10.3.0.0/16"
+      zones   = ["a", "b"]
+      network = { vpc_id = "vpc-1", subnet_ids = ["subnet-a", "subnet-b"], route_table_ids = ["rtb-a", "rtb-b"] }
+    }
+  }
+}
+
+run "new_and_existing_networks" {
+  assert {
+    condition     = length(aws_vpc.region) == 2 && aws_network_interface.server["ap-south-1-primary-1"].subnet_id == "subnet-a"
+    error_message = "An existing VPC must be used as it is."
+  }
+  assert {
+    condition     = length(aws_vpc_peering_connection.mesh) == 3 && length(aws_route.peer) == 8
+    error_message = "Every route table needs a route to both other regions."
+  }
+  assert {
+    condition = alltrue(flatten([
+      [for lb in aws_lb.region : lb.internal],
+      [for group in aws_security_group.clients : [for rule in group.ingress : !contains(rule.cidr_blocks, "0.0.0.0/0")]],
+      [for rule in aws_vpc_security_group_ingress_rule.cluster : endswith(rule.cidr_ipv4, "/32")],
+    ]))
+    error_message = "Nothing may be open to the internet, and UDP only to servers."
+  }
+  assert {
+    condition     = alltrue([for volume in aws_ebs_volume.data : volume.encrypted && volume.final_snapshot])
+    error_message = "Data volumes must be encrypted and leave a snapshot."
+  }
+  assert {
+    condition     = !anytrue([for script in module.machines.boot_scripts : issensitive(script)])
+    error_message = "No secret may reach user data."
+  }
+  assert {
+    condition = (
+      aws_instance.server["eu-west-1-analytics-1"].instance_type == "r6i.8xlarge" &&
+      length(aws_lb_target_group_attachment.server) == 6
+    )
+    error_message = "Analytics servers have their own size and stay out of the load balancers."
+  }
+}

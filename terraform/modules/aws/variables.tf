@@ -1,0 +1,144 @@
+variable "regions" {
+  description = <<-END
+    Servers by AWS region. `size` is small, medium, large or an instance type. Without `network` a VPC is created with
+    the range `cidr`. With it, `cidr` is the range of that VPC and `subnet_ids` has a private subnet for each of `zones`.
+  END
+  type = map(object({
+    cidr           = string
+    primaries      = optional(number, 1)
+    secondaries    = optional(number, 0)
+    analytics      = optional(number, 0)
+    size           = optional(string, "small")
+    analytics_size = optional(string)
+    disk_gb        = optional(number, 100)
+    zones          = optional(list(string), ["a", "b", "c"])
+    image          = optional(string)
+    kms_key        = optional(string)
+    network = optional(object({
+      vpc_id          = string
+      subnet_ids      = list(string)
+      route_table_ids = optional(list(string), [])
+    }))
+  }))
+
+  validation {
+    condition     = alltrue([for r in var.regions : r.network != null || can(regex("/(1[6-9]|2[0-4])$", r.cidr))])
+    error_message = "The cidr of a new VPC must be between /16 and /24."
+  }
+  validation {
+    condition     = alltrue([for r in var.regions : can(regex("^[a-z](,[a-z]){0,5}$", join(",", r.zones)))])
+    error_message = "zones must be one to six letters, such as [\"a\", \"c\", \"d\"]."
+  }
+  validation {
+    condition     = alltrue([for r in var.regions : try(length(r.network.subnet_ids) == length(r.zones), true)])
+    error_message = "network.subnet_ids needs one subnet for each of the region's zones, in the same order."
+  }
+  validation {
+    condition = !var.peering || length(var.regions) == 1 || alltrue([
+      for r in var.regions : try(length(r.network.route_table_ids) > 0, true)
+    ])
+    error_message = "Peering an existing VPC needs network.route_table_ids. If the VPCs are connected already, set peering = false."
+  }
+  validation {
+    condition = alltrue(flatten([
+      for r in var.regions : [
+        for size in compact([r.size, r.analytics_size]) : can(regex("^(small|medium|large|[\\w-]+\\.[\\w-]+)$", size))
+      ]
+    ]))
+    error_message = "A size must be small, medium, large or an instance type such as r7i.xlarge."
+  }
+}
+
+variable "peering" {
+  description = "Whether to peer the VPCs with each other. Turn it off if they are connected already."
+  type        = bool
+  default     = true
+}
+
+variable "name" {
+  description = "Prefix of resource names; unique for each cluster."
+  type        = string
+  default     = "graticule"
+
+  validation {
+    condition     = can(regex("^[a-z][a-z0-9-]{0,16}[a-z0-9]$", var.name))
+    error_message = "name must be 2 to 18 lower-case letters, digits and dashes, starting with a letter."
+  }
+}
+
+variable "domain" {
+  description = "Private DNS zone to create. It is the global endpoint; REGION.DOMAIN are the regional ones."
+  type        = string
+}
+
+variable "package" {
+  description = "Path of a Linux archive from `make dist`. A change restarts the servers one at a time."
+  type        = string
+}
+
+variable "client_cidrs" {
+  description = "Networks that may reach Bolt and HTTPS, besides those of the regions."
+  type        = list(string)
+  default     = []
+
+  validation {
+    condition     = alltrue([for cidr in var.client_cidrs : can(cidrnetmask(cidr))])
+    error_message = "client_cidrs must be IPv4 networks, such as 10.8.0.0/16."
+  }
+}
+
+variable "tls" {
+  description = "PEM certificate for DOMAIN and *.DOMAIN, its key and its authority; generated if null."
+  type        = object({ certificate = string, private_key = string, ca = string })
+  default     = null
+  sensitive   = true
+}
+
+variable "backup" {
+  description = "A systemd calendar (empty for no backups), and how many backups of each database to keep."
+  type        = object({ schedule = optional(string, "daily"), keep = optional(number, 14) })
+  default     = {}
+}
+
+variable "seed_buckets" {
+  description = "Other buckets that the servers may read seeds from, such as that of a cluster to be restored."
+  type        = set(string)
+  default     = []
+}
+
+variable "survive" {
+  description = "The largest failure that must leave a quorum: none, server, zone or region. Checked at plan time."
+  type        = string
+  default     = "server"
+}
+
+variable "admin_password" {
+  description = "Initial password of the user neo4j; generated if null."
+  type        = string
+  default     = null
+  sensitive   = true
+}
+
+variable "settings" {
+  description = "Further server settings. A change restarts the servers one at a time."
+  type        = map(string)
+  default     = {}
+}
+
+variable "otlp_endpoint" {
+  description = "URL of an OTLP/HTTP collector for traces."
+  type        = string
+  default     = null
+}
+
+variable "force_destroy" {
+  description = "Whether destroying also deletes the backups, and skips the final snapshots of the data volumes."
+  type        = bool
+  default     = false
+}
+
+variable "client_vpcs" {
+  description = "Other VPCs that should resolve the cluster's names."
+  type        = list(object({ region = string, vpc_id = string }))
+  default     = []
+}

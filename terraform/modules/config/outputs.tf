@@ -1,0 +1,40 @@
+output "servers" {
+  description = "Region, zone, kind and addresses of each server, by name."
+  value       = local.servers
+
+  precondition {
+    condition = length(local.fatal_failures) == 0
+    error_message = format(
+      "This layout cannot survive the loss of a %s: %s, and a quorum is %d. Spread the primaries or lower `survive`.",
+      var.survive, join("; ", local.fatal_failures), local.quorum,
+    )
+  }
+}
+
+output "files" {
+  description = "Content of each server's configuration file."
+  value       = { for name, settings in local.settings : name => join("", [for k, v in settings : "${k}=${v}\n"]) }
+}
+
+output "environment" {
+  description = "Environment variables of each server."
+  value = {
+    for name, s in local.servers : name => var.otlp_endpoint == null ? {} : {
+      OTEL_EXPORTER_OTLP_ENDPOINT = var.otlp_endpoint
+      OTEL_EXPORTER_OTLP_PROTOCOL = "http/protobuf"
+      OTEL_SERVICE_NAME           = "graticule-${s.region}"
+    }
+  }
+}
+
+output "topology" {
+  description = "The topology that puts a replica of a database on every server."
+  value       = local.topology
+}
+
+output "analytics_region" {
+  description = "The first region with analytics servers, else the first with secondaries, else null."
+  value = try(flatten([
+    for kind in ["analytics", "secondary"] : [for s in local.servers : s.region if s.kind == kind]
+  ])[0], null)
+}

@@ -1,0 +1,75 @@
+mock_provider "google" {
+  mock_resource "google_service_account" {
+    defaults = { email = "server@example.test" }
+  }
+  mock_resource "google_compute_address" {
+    defaults = { address = "10.1.0.10" }
+  }
+}
+
+variables {
+  project = "example"
+  domain  = "graph.test"
+  survive = "region"
+  regions = {
+    europe-west1 = { cidr = "10.1.0.0/20", analytics = 1 }
+    us-east1     = { cidr = "10.2.0.0/20" }
+    asia-south1  = { cidr = "10.3.0.0/20" }
+  }
+}
+
+run "existing_network" {
+  command = plan
+  variables {
+    survive = "zone"
+    network = { id = "shared" }
+    regions = { us-east1 = { cidr = "10.2.0.0/20", primaries = 3, subnetwork = { id = "databases" } } }
+  }
+  assert {
+    condition     = length(google_compute_network.cluster) + length(google_compute_subnetwork.region) == 0
+    error_message = "An existing network must be used as it is."
+  }
+  assert {
+    condition     = [for vm in google_compute_instance.server : vm.zone] == ["us-east1-b", "us-east1-c", "us-east1-d"]
+    error_message = "Primaries must be spread over the zones."
+  }
+}
+
+run "three_regions" {
+  assert {
+    condition = alltrue(concat(
+      [for vm in google_compute_instance.server : length(vm.network_interface[0].access_config) == 0],
+      [for rule in google_compute_firewall.tcp : !contains(rule.source_ranges, "0.0.0.0/0")],
+    ))
+    error_message = "Nothing may be open to the internet."
+  }
+  assert {
+    condition     = length(google_dns_record_set.global.routing_policy[0].geo) == 3
+    error_message = "The global name must cover every region."
+  }
+  assert {
+    condition     = length(google_compute_instance_group_membership.server) == 3
+    error_message = "Analytics servers must stay out of the load balancers."
+  }
+}
+
+run "add_a_region" {
+  command = plan
+  variables {
+    before = run.three_regions.servers
+    regions = {
+      africa-south1 = { cidr = "10.4.0.0/20", primaries = 0, secondaries = 1 }
+      europe-west1  = { cidr = "10.1.0.0/20", analytics = 1 }
+      us-east1      = { cidr = "10.2.0.0/20" }
+      asia-south1   = { cidr = "10.3.0.0/20" }
+    }
+  }
+  assert {
+    condition     = alltrue([for name, s in var.before : google_compute_instance.server[name].zone == s.zone])
+    error_message = "Existing servers must stay where they are."
+  }
+  assert {
+    condition     = google_storage_bucket.cluster.location == "asia-south1"
+    error_message = "The bucket must stay where it is."
+  }
+}

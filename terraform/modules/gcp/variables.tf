@@ -1,0 +1,130 @@
+variable "project" {
+  description = "Project with the Compute Engine, Cloud DNS, IAM, Secret Manager and Cloud Storage APIs enabled."
+  type        = string
+}
+
+variable "regions" {
+  description = <<-END
+    Servers by Google Cloud region. `size` is small, medium, large or a machine type. Without `subnetwork` one is
+    created with the range `cidr`. With it, `cidr` is that subnetwork's range.
+  END
+  type = map(object({
+    cidr           = string
+    primaries      = optional(number, 1)
+    secondaries    = optional(number, 0)
+    analytics      = optional(number, 0)
+    size           = optional(string, "small")
+    analytics_size = optional(string)
+    disk_gb        = optional(number, 100)
+    disk_type      = optional(string, "pd-ssd")
+    zones          = optional(list(string))
+    image          = optional(string)
+    kms_key        = optional(string)
+    subnetwork     = optional(object({ id = string }))
+  }))
+
+  validation {
+    condition     = var.network != null || alltrue([for r in var.regions : r.subnetwork == null])
+    error_message = "An existing subnetwork needs `network` too."
+  }
+  validation {
+    condition = alltrue(flatten([
+      for r in var.regions : [for size in compact([r.size, r.analytics_size]) : can(regex("^(small|medium|large|\\w+-.+)$", size))]
+    ]))
+    error_message = "A size must be small, medium, large or a machine type such as n2-highmem-4."
+  }
+}
+
+variable "network" {
+  description = "An existing VPC network of the project; one is created if null."
+  type        = object({ id = string })
+  default     = null
+}
+
+variable "bucket_location" {
+  description = "Where packages and backups are stored, such as EU; by default the first region. Fixed at creation."
+  type        = string
+  default     = null
+}
+
+variable "name" {
+  description = "Prefix of resource names; unique for each cluster."
+  type        = string
+  default     = "graticule"
+
+  validation {
+    condition     = can(regex("^[a-z][a-z0-9-]{0,16}[a-z0-9]$", var.name))
+    error_message = "name must be 2 to 18 lower-case letters, digits and dashes, starting with a letter."
+  }
+}
+
+variable "domain" {
+  description = "Private DNS zone to create. It is the global endpoint; REGION.DOMAIN are the regional ones."
+  type        = string
+}
+
+variable "package" {
+  description = "Path of a Linux archive from `make dist`. A change restarts the servers one at a time."
+  type        = string
+}
+
+variable "client_cidrs" {
+  description = "Networks that may reach Bolt and HTTPS, besides those of the regions."
+  type        = list(string)
+  default     = []
+
+  validation {
+    condition     = alltrue([for cidr in var.client_cidrs : can(cidrnetmask(cidr))])
+    error_message = "client_cidrs must be IPv4 networks, such as 10.8.0.0/16."
+  }
+}
+
+variable "tls" {
+  description = "PEM certificate for DOMAIN and *.DOMAIN, its key and its authority; generated if null."
+  type        = object({ certificate = string, private_key = string, ca = string })
+  default     = null
+  sensitive   = true
+}
+
+variable "backup" {
+  description = "A systemd calendar (empty for no backups), and how many backups of each database to keep."
+  type        = object({ schedule = optional(string, "daily"), keep = optional(number, 14) })
+  default     = {}
+}
+
+variable "seed_buckets" {
+  description = "Other buckets that the servers may read seeds from, such as that of a cluster to be restored."
+  type        = set(string)
+  default     = []
+}
+
+variable "survive" {
+  description = "The largest failure that must leave a quorum: none, server, zone or region. Checked at plan time."
+  type        = string
+  default     = "server"
+}
+
+variable "admin_password" {
+  description = "Initial password of the user neo4j; generated if null."
+  type        = string
+  default     = null
+  sensitive   = true
+}
+
+variable "settings" {
+  description = "Further server settings. A change restarts the servers one at a time."
+  type        = map(string)
+  default     = {}
+}
+
+variable "otlp_endpoint" {
+  description = "URL of an OTLP/HTTP collector for traces."
+  type        = string
+  default     = null
+}
+
+variable "force_destroy" {
+  description = "Whether destroying also deletes the backups, and skips the final snapshots of the data disks."
+  type        = bool
+  default     = false
+}

@@ -1,0 +1,61 @@
+output "servers" {
+  description = "Region, zone, kind and addresses of each server, by name."
+  value       = local.servers
+
+  precondition {
+    condition     = length(local.overlaps) == 0
+    error_message = "Regions cannot be connected because their CIDRs overlap: ${join("; ", local.overlaps)}."
+  }
+}
+
+output "boot_scripts" {
+  description = "User data of each server. It holds no secret and no configuration."
+  value = {
+    for name, functions in var.cloud_functions : name => join("\n", [
+      "#!/bin/bash", "NAME='${name}'", "CLOUD_FUNCTIONS='${base64encode(functions)}'", file("${path.module}/scripts/boot.sh"),
+    ])
+  }
+}
+
+output "update_scripts" {
+  description = "Content of the object servers/NAME.sh for each server."
+  value = {
+    for name, variables in local.update_variables : name => join("\n", concat(
+      [for k, v in variables : "${k}='${replace(v, "'", "'\\''")}'"], [file("${path.module}/scripts/update.sh")],
+    ))
+  }
+}
+
+output "package" {
+  description = "Object key and processor architecture of the package."
+  value       = { key = local.package_key, architecture = regex("(amd64|arm64)\\.tar\\.gz$", var.package)[0] }
+}
+
+output "secret_names" {
+  description = "Keys of `secrets`."
+  value       = toset(["auth", "cluster-secret", "tls-key"])
+}
+
+output "secrets" {
+  description = "What the cloud's secret store must hold."
+  value       = { auth = "neo4j/${local.password}", cluster-secret = random_password.cluster.result, tls-key = local.private_key }
+  sensitive   = true
+}
+
+output "admin_password" {
+  description = "Initial password of the user neo4j."
+  value       = local.password
+  sensitive   = true
+}
+
+output "cluster" {
+  description = "What clients need to know."
+  value = {
+    uri            = "neo4j+s://${var.domain}:7687"
+    regional_uris  = { for region in keys(var.regions) : region => "neo4j+s://${region}.${var.domain}:7687?region=${region}" }
+    analytics_uri  = try("neo4j+s://${module.config.analytics_region}.${var.domain}:7687?policy=analytics", null)
+    console_url    = "https://${var.domain}:7473"
+    ca_certificate = local.ca
+    topology       = module.config.topology
+  }
+}

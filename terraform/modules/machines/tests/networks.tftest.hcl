@@ -1,0 +1,31 @@
+variables {
+  domain = "graph.test"
+  backup = { uri = "s3://bucket", schedule = "daily", keep = 1 }
+}
+
+run "overlapping_ranges" {
+  command = plan
+  variables {
+    regions = {
+      eu = { primaries = 2, secondaries = 0, analytics = 0, zones = ["a"], cidr = "10.1.16.0/20" }
+      us = { primaries = 1, secondaries = 0, analytics = 0, zones = ["a"], cidr = "10.1.0.0/16" }
+    }
+  }
+  expect_failures = [output.servers]
+}
+
+run "own_certificate" {
+  command = plan
+  variables {
+    regions = { eu = { primaries = 3, secondaries = 0, analytics = 0, zones = ["a"], cidr = "10.1.0.0/20" } }
+    tls     = { certificate = "leaf", private_key = "very-private", ca = "root" }
+  }
+  assert {
+    condition     = output.cluster.ca_certificate == "root" && output.cluster.analytics_uri == null
+    error_message = "The given authority must be used, and primaries alone have no analytics URI."
+  }
+  assert {
+    condition     = !issensitive(output.update_scripts["eu-primary-1"])
+    error_message = "No secret may reach the update script."
+  }
+}
