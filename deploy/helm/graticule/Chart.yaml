@@ -1,0 +1,5 @@
+apiVersion: v2
+name: graticule
+description: A Graticule cluster, or one region of it
+type: application
+version: 0.1.0

@@ -1,0 +1,46 @@
+{{- define "graticule.serviceHost" -}}
+{{ .Release.Name }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end }}
+
+{{- define "graticule.headlessHost" -}}
+{{ .Release.Name }}-servers.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end }}
+
+{{/* The settings of all servers of the release. */}}
+{{- define "graticule.settings" -}}
+{{- $primaries := add .Values.primary.replicas (len .Values.seeds) }}
+{{- $secondaries := add .Values.secondary.replicas .Values.analytics.replicas .Values.remoteSecondaries }}
+{{- if or (lt $primaries 1) (gt $primaries 11) (gt $secondaries 20) }}
+{{- fail "a cluster needs 1 to 11 primaries (primary.replicas and seeds together) and at most 20 secondaries" }}
+{{- end }}
+{{- $headless := include "graticule.headlessHost" . }}
+{{- $domain := .Values.external.domain | default $headless }}
+{{- $short := printf "%s.%s" .Release.Name .Release.Namespace }}
+{{- $hosts := list "localhost" .Release.Name $short (print $short ".svc") (include "graticule.serviceHost" .) }}
+server.name: $(POD_NAME)
+server.region: {{ quote .Values.region }}
+server.zone: $(POD_ZONE)
+server.default_advertised_address: $(POD_NAME).{{ $domain }}
+server.http.allowed_hosts: {{ concat $hosts (list (print "." $headless) (print "." $domain)) .Values.service.hosts | uniq | join "," | quote }}
+dbms.cluster.endpoints: {{ $headless }}:6000{{ range .Values.seeds }},{{ . }}:6000{{ end }}
+dbms.cluster.minimum_initial_system_primaries_count: {{ $primaries }}
+initial.dbms.default_primaries_count: {{ $primaries }}
+initial.dbms.default_secondaries_count: {{ $secondaries }}
+initial.dbms.automatically_enable_free_servers: true
+dbms.routing.default_router: {{ if .Values.external.domain }}CLIENT{{ else }}SERVER{{ end }}
+# The preStop hook reads the replication status, and must keep working after passwords have changed.
+dbms.security.cluster_status_auth_enabled: false
+{{- if .Values.serviceMonitor.enabled }}
+server.metrics.prometheus.enabled: true
+server.metrics.prometheus.endpoint: 0.0.0.0:2004
+{{- end }}
+{{- if .Values.tls.existingSecret }}
+server.bolt.tls_level: REQUIRED
+server.https.enabled: true
+dbms.ssl.policy.bolt.enabled: true
+{{- range list "bolt" "https" }}
+dbms.ssl.policy.{{ . }}.public_certificate: /etc/graticule/tls.crt
+dbms.ssl.policy.{{ . }}.private_key: /etc/graticule/tls.key
+{{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,37 @@
+{{- if .Values.backup.destination }}
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: {{ .Release.Name }}-backup
+  labels: {{- include "graticule.labels" . | nindent 4 }}
+spec:
+  schedule: {{ quote .Values.backup.schedule }}
+  concurrencyPolicy: Forbid
+  jobTemplate:
+    spec:
+      backoffLimit: 1
+      template:
+        metadata:
+          labels: {{- include "graticule.labels" . | nindent 12 }}
+        spec:
+          {{- include "graticule.pod" . | nindent 10 }}
+          restartPolicy: Never
+          containers:
+            - name: backup
+              {{- include "graticule.container" . | nindent 14 }}
+              args:
+                - backup
+                - --all
+                - --auth-file=/etc/graticule/auth
+                - {{ print "--to-path=" .Values.backup.destination | quote }}
+                - --keep={{ .Values.backup.keep }}
+                {{- if .Values.tls.existingSecret }}
+                - --from=https://{{ include "graticule.serviceHost" . }}:7473
+                - --ca-file=/etc/graticule/ca.crt
+                {{- else }}
+                - --from={{ include "graticule.serviceHost" . }}:7474
+                {{- end }}
+              resources: { requests: { cpu: 100m, memory: 256Mi } }
+              volumeMounts:
+                - { name: secrets, mountPath: /etc/graticule, readOnly: true }
+{{- end }}

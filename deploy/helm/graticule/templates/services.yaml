@@ -1,0 +1,34 @@
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Release.Name }}
+  labels: {{- include "graticule.labels" . | nindent 4 }}
+  annotations: {{ toJson .Values.service.annotations }}
+spec:
+  type: {{ .Values.service.type }}
+  # An open HTTP transaction lives on one server.
+  sessionAffinity: ClientIP
+  selector:
+    {{- include "graticule.serverLabels" . | nindent 4 }}
+    graticule/endpoint: "true"
+  ports:
+    - { name: bolt, port: 7687 }
+    {{- if .Values.tls.existingSecret }}
+    - { name: https, port: 7473 }
+    {{- else }}
+    - { name: http, port: 7474 }
+    {{- end }}
+---
+# Servers find each other through this name, and must do so before they are ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Release.Name }}-servers
+  labels: {{- include "graticule.serverLabels" . | nindent 4 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {{- include "graticule.serverLabels" . | nindent 4 }}
+  ports:
+    - { name: cluster, port: 6000, protocol: UDP }
+    - { name: metrics, port: 2004 }

@@ -1,0 +1,124 @@
+{{- $settings := mergeOverwrite (include "graticule.settings" . | fromYaml) .Values.settings }}
+{{- range $kind := list "primary" "secondary" "analytics" }}
+{{- $pool := get $.Values $kind }}
+{{- if $pool.replicas }}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ $.Release.Name }}-{{ $kind }}
+  labels: {{- include "graticule.labels" $ | nindent 4 }}
+spec:
+  serviceName: {{ $.Release.Name }}-servers
+  replicas: {{ $pool.replicas }}
+  # No server is ready before all primaries have met. Updates still go one pod at a time.
+  podManagementPolicy: Parallel
+  updateStrategy: { type: RollingUpdate }
+  selector: &pool
+    matchLabels:
+      {{- include "graticule.serverLabels" $ | nindent 6 }}
+      graticule/pool: {{ $kind }}
+  template:
+    metadata:
+      labels:
+        {{- include "graticule.serverLabels" $ | nindent 8 }}
+        graticule/pool: {{ $kind }}
+        {{- if or (ne $kind "analytics") (not (or $.Values.primary.replicas $.Values.secondary.replicas)) }}
+        graticule/endpoint: "true"
+        {{- end }}
+      annotations: {{ toJson $.Values.podAnnotations }}
+    spec:
+      {{- include "graticule.pod" $ | nindent 6 }}
+      terminationGracePeriodSeconds: {{ add $.Values.restartWaitSeconds 60 }}
+      nodeSelector: {{ toJson $pool.nodeSelector }}
+      tolerations: {{ toJson $pool.tolerations }}
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: {{ $.Values.zoneSpread }}
+          labelSelector: *pool
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm: { topologyKey: kubernetes.io/hostname, labelSelector: *pool }
+      containers:
+        - name: server
+          {{- include "graticule.container" $ | nindent 10 }}
+            - name: POD_NAME
+              valueFrom: { fieldRef: { fieldPath: metadata.name } }
+            - name: POD_ZONE
+              valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } }
+            - { name: NEO4J_AUTH_FILE, value: /etc/graticule/auth }
+            - { name: NEO4J_server_cluster_secret_FILE, value: /etc/graticule/cluster-secret }
+            {{- with $.Values.otlpEndpoint }}
+            - { name: OTEL_EXPORTER_OTLP_ENDPOINT, value: {{ quote . }} }
+            - { name: OTEL_EXPORTER_OTLP_PROTOCOL, value: http/protobuf }
+            - { name: OTEL_SERVICE_NAME, value: graticule-{{ $.Values.region }} }
+            {{- end }}
+          args:
+            - server
+            - --log-format=json
+            - --set=initial.server.mode_constraint={{ if eq $kind "primary" }}PRIMARY{{ else }}SECONDARY{{ end }}
+            - --set=initial.server.tags={{ $.Values.region }}{{ if eq $kind "analytics" }},analytics{{ end }}
+            {{- range $name, $value := $settings }}
+            - {{ printf "--set=%s=%s" $name (include "graticule.text" $value) | quote }}
+            {{- end }}
+          ports:
+            - { name: bolt, containerPort: 7687 }
+            - { name: http, containerPort: 7474 }
+            - { name: https, containerPort: 7473 }
+            - { name: metrics, containerPort: 2004 }
+            - { name: cluster, containerPort: 6000, protocol: UDP }
+          livenessProbe:
+            httpGet: { path: /live, port: http }
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: { path: /ready, port: http }
+            periodSeconds: 3
+            timeoutSeconds: 3
+          {{- if eq $kind "primary" }}
+          # The controller waits only until the previous pod is ready. This waits until every primary of the
+          # cluster, in any region, is up and has caught up.
+          lifecycle:
+            preStop:
+              exec:
+                command:
+                  - graticule
+                  - health
+                  - --replicated
+                  - --wait={{ $.Values.restartWaitSeconds }}s
+                  {{- range until (int $pool.replicas) }}
+                  - {{ $.Release.Name }}-primary-{{ . }}.{{ include "graticule.headlessHost" $ }}:7474
+                  {{- end }}
+                  {{- range $.Values.seeds }}
+                  - {{ . }}:7474
+                  {{- end }}
+          {{- end }}
+          resources: {{ toJson $pool.resources }}
+          volumeMounts:
+            - { name: data, mountPath: /data }
+            - { name: secrets, mountPath: /etc/graticule, readOnly: true }
+  volumeClaimTemplates:
+    - metadata: { name: data }
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources: { requests: { storage: {{ quote $pool.storage }} } }
+        {{- with $.Values.storageClass }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ $.Release.Name }}-{{ $kind }}
+  labels: {{- include "graticule.labels" $ | nindent 4 }}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      {{- include "graticule.serverLabels" $ | nindent 6 }}
+      graticule/pool: {{ $kind }}
+{{- end }}
+{{- end }}

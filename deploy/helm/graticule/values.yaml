@@ -1,0 +1,80 @@
+# Build it with `make image IMAGE=...` and push it to your registry.
+image: localhost/graticule:latest
+imagePullPolicy: IfNotPresent
+imagePullSecrets: []
+
+auth:
+  # A Secret with the keys `auth` (neo4j/PASSWORD) and `cluster-secret`. Otherwise set the two values below.
+  existingSecret: ""
+  password: ""
+  clusterSecret: ""
+
+region: default
+clusterDomain: cluster.local
+# For one release per region: the host names of all primaries in the other releases.
+seeds: []
+# Secondaries and analytics servers in the other releases, which the default database should cover.
+remoteSecondaries: 0
+
+# One StatefulSet each.
+primary:
+  replicas: 3
+  storage: 20Gi
+  resources: { requests: { cpu: 500m, memory: 1Gi } }
+  nodeSelector: {}
+  tolerations: []
+secondary:
+  replicas: 0
+  storage: 20Gi
+  resources: { requests: { cpu: 500m, memory: 1Gi } }
+  nodeSelector: {}
+  tolerations: []
+analytics:
+  replicas: 0
+  storage: 20Gi
+  resources: { requests: { cpu: "1", memory: 4Gi } }
+  nodeSelector: {}
+  tolerations: []
+
+storageClass: ""
+# DoNotSchedule enforces the spread over zones, but needs nodes with zone labels.
+zoneSpread: ScheduleAnyway
+# How long a stopping primary waits for all other primaries to be up and caught up.
+restartWaitSeconds: 120
+podAnnotations: {}
+serviceAccountAnnotations: {}
+
+# Server settings, such as `db.transaction.timeout: 30s`.
+settings: {}
+# Environment of the servers and the backup job, such as the endpoint and keys of object storage.
+env: {}
+envFrom: []
+# URL of an OTLP/HTTP collector.
+otlpEndpoint: ""
+
+tls:
+  # A Secret with tls.crt, tls.key and ca.crt, as cert-manager writes it. Bolt then requires TLS.
+  existingSecret: ""
+
+# The region's endpoint. Drivers need only this address.
+service:
+  type: ClusterIP
+  annotations: {}
+  # Further names under which browsers reach it.
+  hosts: []
+
+# With a domain, each pod gets a load balancer and advertises POD.DOMAIN, to drivers and to other regions.
+external:
+  domain: ""
+  annotations: {}
+  sourceRanges: []
+
+serviceMonitor:
+  enabled: false
+  labels: {}
+
+backup:
+  # s3://bucket/prefix or gs://bucket/prefix; empty for no backups.
+  destination: ""
+  schedule: "0 3 * * *"
+  keep: 14
