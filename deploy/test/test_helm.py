@@ -1,0 +1,120 @@
+"""The chart against a real API server, scheduler and controllers, under the restricted Pod Security Standard."""
+
+import contextlib
+import json
+import os
+
+import pytest
+from clients import checked_load, connect, rows, write_and_read
+from hosts import GATEWAY
+from kubelet import ZONE_LABEL, Kubelet, get
+from processes import PASSWORD, ROOT, background, eventually, run
+
+API_SERVER = f"""kube-apiserver --etcd-servers=http://127.0.0.1:2379 --bind-address=127.0.0.1 --cert-dir=certs
+    --advertise-address={GATEWAY} --endpoint-reconciler-type=none --token-auth-file=tokens.csv
+    --service-account-key-file=sa.key --service-account-signing-key-file=sa.key
+    --service-account-issuer=https://localhost --service-cluster-ip-range=10.96.0.0/24
+    --disable-admission-plugins=TaintNodesByCondition"""
+CONTROLLERS = "--controllers=statefulset,persistentvolume-binder,job,disruption,garbagecollector"
+SECRET = "a cluster secret for the tests"
+
+
+def create(kind, metadata, api="v1", **fields):
+    run("kubectl", "create", "-f-", input=json.dumps({"apiVersion": api, "kind": kind, "metadata": metadata, **fields}))
+
+
+@pytest.fixture(scope="module")
+def control_plane(network, tmp_path_factory):
+    home = tmp_path_factory.mktemp("kubernetes")
+    run("openssl", "genrsa", "-out", home / "sa.key", 2048)
+    (home / "tokens.csv").write_text("dummy,admin,1,system:masters\n")
+    for command in (
+        f"set-cluster test --server=https://127.0.0.1:6443 --certificate-authority={home}/certs/apiserver.crt",
+        "set-credentials test --token=dummy", "set-context test --cluster=test --user=test", "use-context test",
+    ):
+        run("kubectl", "config", *command.split())
+    with contextlib.ExitStack() as stack:
+        stack.enter_context(background(home / "etcd.log", "etcd"))
+        stack.enter_context(background(home / "api.log", *API_SERVER.split()))
+        eventually(lambda: run("kubectl", "get", "--raw=/readyz"))
+        flags = [f"--kubeconfig={os.environ['KUBECONFIG']}", "--secure-port=0", "--leader-elect=false"]
+        stack.enter_context(background(home / "controllers.log", "kube-controller-manager", CONTROLLERS, *flags))
+        stack.enter_context(background(home / "scheduler.log", "kube-scheduler", *flags))
+        for zone in "abc":
+            capacity = {"cpu": "64", "memory": "256Gi", "pods": "99"}
+            create("Node", {"name": zone, "labels": {ZONE_LABEL: zone}}, status={"capacity": capacity})
+        for i in range(8):
+            volume = {"capacity": {"storage": "20Gi"}, "accessModes": ["ReadWriteOnce"], "hostPath": {"path": "/none"}}
+            create("PersistentVolume", {"name": f"volume-{i}"}, spec=volume)
+        anything = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
+        create(
+            "CustomResourceDefinition", {"name": "servicemonitors.monitoring.coreos.com"}, "apiextensions.k8s.io/v1",
+            spec={
+                "group": "monitoring.coreos.com", "scope": "Namespaced",
+                "names": {"kind": "ServiceMonitor", "plural": "servicemonitors"},
+                "versions": [{"name": "v1", "served": True, "storage": True, "schema": anything}],
+            },
+        )
+        yield
+
+
+@pytest.fixture
+def kubelet(image, control_plane, network, tmp_path, request):
+    namespace = request.node.name.removeprefix("test_").replace("_", "-")
+    create("Namespace", {"name": namespace, "labels": {"pod-security.kubernetes.io/enforce": "restricted"}})
+    run("kubectl", "config", "set-context", "test", f"--namespace={namespace}")
+    with Kubelet(network, tmp_path) as running:
+        yield running
+
+
+def install(release, **values):
+    run("helm", "upgrade", "--install", release, ROOT / "deploy/helm/graticule", "-f-", input=json.dumps(values))
+
+
+def test_one_release(kubelet, s3, tmp_path):
+    host, ca, key = "db.one-release.svc.cluster.local", tmp_path / "tls.crt", tmp_path / "tls.key"
+    request = f"req -x509 -newkey rsa:2048 -nodes -subj /CN=db -addext subjectAltName=DNS:{host}"
+    run("openssl", *request.split(), "-keyout", key, "-out", ca)
+    files = {"tls.crt": ca.read_text(), "ca.crt": ca.read_text(), "tls.key": key.read_text()}
+    create("Secret", {"name": "tls"}, stringData=files)
+    values = {
+        "auth": {"password": PASSWORD, "clusterSecret": SECRET}, "tls": {"existingSecret": "tls"},
+        "analytics": {"replicas": 1}, "zoneSpread": "DoNotSchedule", "serviceMonitor": {"enabled": True},
+        "backup": {"destination": "s3://backups/helm"}, "env": s3,
+    }
+    install("db", **values)
+    eventually(kubelet.sync)
+    eventually(lambda: get("pdb", "db-primary")["status"]["disruptionsAllowed"] == 1)
+    with connect(f"neo4j+s://{host}", ca=ca) as driver:
+        zones = "SHOW SERVERS YIELD zone, modeConstraint WHERE modeConstraint = 'PRIMARY' RETURN zone ORDER BY zone"
+        assert rows(driver, zones) == [["a"], ["b"], ["c"]]
+        eventually(lambda: write_and_read(driver))
+        with checked_load(driver):
+            install("db", **values, settings={"db.transaction.timeout": "1h"})
+            eventually(kubelet.sync)
+        assert len(kubelet.started) == 8 and kubelet.most_primaries_stopping == 1
+        assert rows(driver, "SHOW SETTINGS 'db.transaction.timeout' YIELD value", "neo4j") == [["1h"]]
+
+    run("kubectl", "create", "job", "now", "--from=cronjob/db-backup")
+    [pod] = eventually(lambda: get("pods", "-l", "job-name=now")["items"])
+    assert "s3://backups/helm/neo4j-" in kubelet.start(pod)
+    run("helm", "uninstall", "db")
+    assert len(get("pvc")["items"]) == 4, "the data must outlive the release"
+
+
+def test_release_per_region(kubelet):
+    create("Secret", {"name": "shared"}, stringData={"auth": f"neo4j/{PASSWORD}", "cluster-secret": SECRET})
+    hosts = {region: f"{region}-primary-0.db.test" for region in ("eu", "us", "ap")}
+    for region, own in hosts.items():
+        install(
+            region, region=region, auth={"existingSecret": "shared"}, primary={"replicas": 1},
+            seeds=[host for host in hosts.values() if host != own],
+            external={"domain": "db.test", "sourceRanges": ["10.0.0.0/8"]},
+        )
+    eventually(kubelet.sync)
+    run("kubectl", "rollout", "restart", "statefulset/eu-primary")
+    eventually(kubelet.sync)
+    for region, host in hosts.items():
+        with connect(f"neo4j://{host}?region={region}") as driver:
+            write_and_read(driver)
+            assert sorted(rows(driver, "SHOW SERVERS YIELD region")) == [["ap"], ["eu"], ["us"]]

@@ -1,0 +1,55 @@
+"""Checks that start no server."""
+
+import pytest
+from processes import ROOT, run
+from workspace import Workspace
+
+CHART = ROOT / "deploy/helm/graticule"
+
+
+@pytest.mark.quick
+def test_format_and_shell_scripts():
+    run("tofu", "fmt", "-check", "-recursive", ROOT / "terraform")
+    scripts = [ROOT / "scripts" / name for name in ("dist", "image", "version", "deploy-test")]
+    for pattern in ("terraform/modules/**/*.sh", "deploy/package/*.sh", "deploy/test/stubs/*"):
+        scripts += ROOT.glob(pattern)
+    run("shellcheck", *scripts)
+
+
+@pytest.mark.quick
+@pytest.mark.parametrize("module", ["config", "machines"])
+def test_shared_module(module, tmp_path):
+    package = tmp_path / "graticule_linux_amd64.tar.gz"
+    package.touch()
+    tofu = Workspace("tofu", tmp_path, f"modules/{module}")
+    tofu.env["TF_VAR_package"] = str(package)
+    assert "Success!" in tofu("test")
+
+
+@pytest.mark.quick
+def test_chart_values():
+    run("helm", "lint", "--strict", CHART, "--set=auth.existingSecret=s,backup.destination=s3://b")
+    template = ["helm", "template", "db", CHART, "--set=auth.existingSecret=s"]
+    rendered = run(*template, "--set-json", 'settings={"a.size": 2000000000, "dbms.routing.default_router": "CLIENT"}')
+    assert "a.size=2000000000" in rendered and "default_router=SERVER" not in rendered
+    for value, error in {
+        "auth.existingSecret=": "auth.password",
+        "primary.replicas=0": "1 to 11 primaries",
+        "primaries=3": "primaries",
+        "external.domain=db.test": "sourceRanges",
+        "backup.destination=/backups": "destination",
+    }.items():
+        assert error in run(*template, f"--set={value}", fails=True)
+
+
+def test_tflint():
+    run("tflint", "--recursive", cwd=ROOT / "terraform")
+
+
+@pytest.mark.parametrize("tool", ["terraform", "tofu"])
+@pytest.mark.parametrize("cloud", ["aws", "gcp"])
+def test_cloud_module(tool, cloud, network, package, tmp_path):
+    Workspace(tool, tmp_path / "example", f"examples/{cloud}")("validate")
+    module = Workspace(tool, tmp_path, f"modules/{cloud}")
+    module.set(package=str(package))
+    assert "Success!" in module("test")
