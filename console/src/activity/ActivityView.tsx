@@ -163,7 +163,7 @@ function Statements({ database }: Props) {
           </Table>
         )}
       </Listing>
-      <footer>Every execution on every server since it started. Select a statement for its traces.</footer>
+      <footer>Counted without sampling since each server started. Select a statement for its traces.</footer>
     </Card>
   );
 }

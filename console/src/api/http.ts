@@ -6,6 +6,10 @@ export class ApiError extends Error {
   ) {
     super(message);
   }
+
+  get forbidden() {
+    return this.code === "Neo.ClientError.Security.Forbidden";
+  }
 }
 
 export const UNREACHABLE = "Unreachable";

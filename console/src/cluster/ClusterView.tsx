@@ -21,7 +21,7 @@ export function ClusterView({ session }: { session: Session }) {
   const [database, setDatabase] = useState(session.home);
   const privileged = session.servers.length > 0;
   const replicas = usePoll(loadReplicas, 700);
-  const survival = usePoll(async () => (privileged ? (await loadSurvivability()).items : []), 2000).data ?? [];
+  const survival = usePoll(loadSurvivability, 1500).data?.items ?? [];
   const trips = usePoll(async () => (privileged ? (await api.roundTrips()).items : []), 3000).data ?? [];
   // A server stops answering SHOW DATABASES seconds before gossip declares it failed.
   const silent = new Set(replicas.data?.items.filter((r) => r.currentStatus === "unknown").map((r) => r.serverID));
@@ -38,7 +38,7 @@ export function ClusterView({ session }: { session: Session }) {
           <Select label="Database" value={database} options={named(session.databases)} onChange={setDatabase} />
         )}
       </header>
-      {!privileged && <Notice tone="plain">Regions, servers and events need the SHOW SERVERS privilege.</Notice>}
+      {!privileged && <Notice tone="plain">Regions and servers need the SHOW SERVERS privilege.</Notice>}
       <Listing of={replicas} empty={<Empty title="No databases" />}>
         {(all) => {
           const databases = Map.groupBy(all, (r) => r.name);
@@ -168,7 +168,7 @@ function Events() {
     <Card title="Events">
       <Listing of={events} empty={<Empty title="No events yet" />}>
         {(items) => (
-          <Table columns={["Time", "Event", "Concerns", "Message"]}>
+          <Table columns={["Time", "Event", "Database", "Message"]}>
             {items
               .toSorted((a, b) => Date.parse(b.time) - Date.parse(a.time))
               .slice(0, EVENTS_SHOWN)
@@ -178,7 +178,7 @@ function Events() {
                   <td>
                     <Badge>{event.kind}</Badge>
                   </td>
-                  <td>{[event.database, event.server].filter(Boolean).join(" · ")}</td>
+                  <td>{event.database}</td>
                   <td class="wrap">{event.message}</td>
                 </tr>
               ))}

@@ -39,6 +39,15 @@ const highlighting = EditorView.decorations.compute(["doc"], (state) => {
   return Decoration.set(tokens.map((t) => Decoration.mark({ class: `token-${t.kind}` }).range(t.from, t.to)));
 });
 
+/** Left to itself, Chromium keeps the colour of replaced text in an inline style, which the security policy forbids. */
+const typingOverSelection = EditorView.domEventHandlers({
+  beforeinput({ inputType, data }, view) {
+    if (inputType !== "insertText" || !data || view.state.selection.main.empty) return false;
+    view.dispatch(view.state.replaceSelection(data), { userEvent: "input.type", scrollIntoView: true });
+    return true;
+  },
+});
+
 function shortcut(key: string, action: (view: EditorView) => void) {
   return {
     key,
@@ -65,6 +74,7 @@ export function Editor(props: Props) {
         EditorView.lineWrapping,
         EditorView.updateListener.of((update) => update.docChanged && latest.current.onChange(update.state.sliceDoc())),
         highlighting,
+        typingOverSelection,
         lineNumbers(),
         history(),
         bracketMatching(),

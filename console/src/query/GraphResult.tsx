@@ -5,13 +5,16 @@ import { asApiError } from "../api/http";
 import { literal } from "../api/values";
 import { labelColor } from "../ui/colors";
 import { count, plural, shorten } from "../ui/format";
+import { usePoll } from "../ui/hooks";
 import { Facts, IconButton, Notice } from "../ui/widgets";
 import { GraphCanvas } from "./graphCanvas";
-import type { Entity, GraphModel, Link, Vertex } from "./graphModel";
+import { LINK_LIMIT, type Entity, type GraphModel, type Link, type Vertex } from "./graphModel";
 
 const EXPAND_LIMIT = 100;
 const NEIGHBOURS = `MATCH (n)-[r]-(m) WHERE elementId(n) = $id AND NOT elementId(r) IN $known
   RETURN r, m LIMIT ${EXPAND_LIMIT}`;
+const CONNECTIONS = `UNWIND $ids AS id MATCH (n) WHERE elementId(n) = id WITH collect(n) AS nodes
+  UNWIND nodes AS n MATCH (n)-[r]->(m) WHERE m IN nodes RETURN r LIMIT ${LINK_LIMIT + 1}`;
 
 export function GraphResult({ database, model }: { database: string; model: GraphModel }) {
   const element = useRef<HTMLDivElement>(null);
@@ -32,6 +35,13 @@ export function GraphResult({ database, model }: { database: string; model: Grap
       (error) => setExpansion({ node, message: asApiError(error).message }),
     );
   }
+
+  // A result of nodes alone is drawn with the relationships between them.
+  const connecting = usePoll(async () => {
+    if (model.links.size) return;
+    model.add(await readValues(database, CONNECTIONS, { ids: [...model.nodes.keys()] }));
+    if (model.links.size) canvas.current?.update();
+  }, 0);
 
   function step(by: number) {
     const nodes = [...model.nodes.values()];
@@ -69,6 +79,7 @@ export function GraphResult({ database, model }: { database: string; model: Grap
           Only the first {nodes} and {links} are drawn.
         </Notice>
       )}
+      {connecting.error && <Notice>Relationships could not be loaded. {connecting.error.message}</Notice>}
       <div class="graph">
         <div
           class="canvas"

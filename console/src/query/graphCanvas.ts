@@ -29,6 +29,7 @@ export class GraphCanvas {
     private readonly handlers: Handlers,
   ) {
     const graph = (this.graph = new ForceGraph<Vertex, Link>(element));
+    const small = model.nodes.size < 200;
     graph
       .width(element.clientWidth)
       .height(element.clientHeight)
@@ -43,13 +44,19 @@ export class GraphCanvas {
       .linkCanvasObjectMode(() => "after")
       .linkCanvasObject((link, context) => this.drawType(link, context))
       .d3Force("center", null)
-      .d3Force("link", forceLink().distance(125))
-      .d3Force("charge", forceManyBody().strength(-520).theta(1.2))
+      .d3Force("link", forceLink().distance(100))
+      .d3Force(
+        "charge",
+        forceManyBody()
+          .strength(-900)
+          .theta(small ? 0.7 : 1.3),
+      )
       .d3Force("x", forceX().strength(element.clientWidth > element.clientHeight ? 0.035 : 0.12))
       .d3Force("y", forceY().strength(0.12))
-      .d3AlphaDecay(0.04)
+      .d3AlphaDecay(small ? 0.02 : 0.04)
+      .d3VelocityDecay(0.3)
       .d3AlphaMin(0.01)
-      .warmupTicks(model.nodes.size < 300 ? 60 : 0)
+      .warmupTicks(small ? 150 : 0)
       .maxZoom(5)
       .enableZoomInteraction(() => element === document.activeElement) // otherwise the wheel scrolls the page
       .onRenderFramePre(() => this.measureViewport())

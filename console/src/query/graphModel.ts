@@ -1,7 +1,7 @@
 import { text, type GraphNode, type Properties, type Relationship, type Value } from "../api/values";
 
 export const NODE_LIMIT = 3000;
-const LINK_LIMIT = 10_000;
+export const LINK_LIMIT = 10_000;
 
 export interface Entity {
   id: string;

@@ -15,7 +15,7 @@ export async function loadSchema(database: string): Promise<Schema> {
     try {
       return (await readRecords<Named>(database, statement)).sort((a, b) => a.name.localeCompare(b.name));
     } catch (error) {
-      if (asApiError(error).code.endsWith(".Forbidden")) return [];
+      if (asApiError(error).forbidden) return [];
       throw error;
     }
   }

@@ -26,6 +26,7 @@ export function usePoll<T>(load: () => Promise<T>, everyMs: number, key = ""): P
       } catch (error) {
         if (!stopped)
           setState((old) => ({ key, data: old.key === key ? old.data : undefined, error: asApiError(error) }));
+        if (asApiError(error).forbidden) return;
       }
       schedule();
     };

@@ -164,6 +164,7 @@ interface ListingProps<T> {
 
 /** Shows a polled list in each of its states: loading, failed, incomplete, empty and filled. */
 export function Listing<T>({ of: { data, error }, empty, children }: ListingProps<T>) {
+  if (error?.forbidden) return <Empty title="You lack the privilege to see this">{error.message}</Empty>;
   return (
     <>
       {error && <Failure error={error} />}

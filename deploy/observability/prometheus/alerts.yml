@@ -89,3 +89,10 @@ groups:
         annotations:
           summary: "{{ $labels.database }} has not been backed up for two days."
           runbook: docs/alerts.md#graticulebackupold
+      - alert: GraticuleSurvivalGoalMissed
+        expr: min by (database) (graticule_survives) < max by (database) (graticule_survival_goal)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.database }} would not survive the failure that its goal names."
+          runbook: docs/alerts.md#graticulesurvivalgoalmissed

@@ -181,3 +181,18 @@ tests:
             exp_annotations:
               summary: orders has not been backed up for two days.
               runbook: docs/alerts.md#graticulebackupold
+  - interval: 1m
+    input_series:
+      - series: 'graticule_survives{database="orders"}'
+        values: 3x20 1x39
+      - series: 'graticule_survival_goal{database="orders"}'
+        values: 3x60
+    alert_rule_test:
+      - {alertname: GraticuleSurvivalGoalMissed, eval_time: 20m, exp_alerts: []}
+      - alertname: GraticuleSurvivalGoalMissed
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {severity: warning, database: orders}
+            exp_annotations:
+              summary: orders would not survive the failure that its goal names.
+              runbook: docs/alerts.md#graticulesurvivalgoalmissed
