@@ -12,6 +12,7 @@ const (
 	KeyStatement   = "db.query.text"
 	KeySummary     = "db.query.summary"
 	KeyFingerprint = "graticule.fingerprint"
+	KeyAccess      = "graticule.access" // "write" if the transaction has an updating statement
 	KeyUser        = "user.name"
 )
 

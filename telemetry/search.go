@@ -72,7 +72,10 @@ func (q Query) matches(s sdktrace.ReadOnlySpan) bool {
 }
 
 func committed(root sdktrace.ReadOnlySpan, spans []sdktrace.ReadOnlySpan) bool {
+	if valueOf(root, KeyAccess).AsString() == "write" && !hasFailed(root) { // its commit may be on another server
+		return true
+	}
 	return slices.ContainsFunc(spans, func(s sdktrace.ReadOnlySpan) bool {
-		return (s.Name() == "tx.commit" || s.Name() == "tx.forward") && s.Parent().SpanID() == root.SpanContext().SpanID()
+		return s.Name() == "tx.commit" && s.Parent().SpanID() == root.SpanContext().SpanID()
 	})
 }

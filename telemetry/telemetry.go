@@ -141,6 +141,15 @@ func (t *Telemetry) Start(ctx context.Context, name string) (context.Context, Sp
 	return ctx, Span{s, t}
 }
 
+// Child is Start for a caller that holds the parent, which spares unsampled work the search through a context.
+func (s Span) Child(name string) Span {
+	if s.s == nil {
+		return Span{}
+	}
+	_, child := s.t.Start(trace.ContextWithSpan(context.Background(), s.s), name)
+	return child
+}
+
 // StartLinked is Start of a part that was done together with the span that other
 // carries, to which it is linked.
 func (t *Telemetry) StartLinked(ctx context.Context, name string, other context.Context) Span {

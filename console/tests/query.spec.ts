@@ -78,3 +78,12 @@ test("cancelling ends the transaction on the server", async ({ app }) => {
   await app.open("Activity");
   await expect(app.section("Running transactions")).toContainText("No transaction is running");
 });
+
+test("a database on other servers is queried through this one", async ({ app, page, demo }) => {
+  await demo.cypher("CREATE DATABASE elsewhere TOPOLOGY 1 PRIMARY 0 SECONDARIES WAIT", "system");
+  await page.getByLabel("Database").selectOption("elsewhere");
+  await expect(await app.run("CREATE (:Routed)")).toContainText(/answered by eu-west-2, executed on \S+-1/);
+  await page.goto(`${demo.url}/#/traces?database=elsewhere&only=commits`);
+  await expect(app.section("Transactions")).toContainText("CREATE (:Routed)");
+  await demo.cypher("DROP DATABASE elsewhere WAIT", "system");
+});

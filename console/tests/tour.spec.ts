@@ -30,6 +30,19 @@ test("write, see the graph, follow the commit to six servers, and watch a failov
   await demo.healthy();
 });
 
+test("a store copy shows its progress", async ({ app, page }) => {
+  // A real copy of the sample graph is over between two polls.
+  await page.route("**/db/system/query/v2", async (route) => {
+    const text = await (await route.fetch()).text();
+    const copying = '"secondary",false,"online","store copying","40 of 100 bytes (40%)"';
+    await route.fulfill({ body: text.replace('"secondary",false,"online","online",""', copying) });
+  });
+  await app.logIn();
+  await app.open("Cluster");
+  await expect(page.getByLabel("Copy progress")).toHaveAttribute("value", "40");
+  await page.unrouteAll({ behavior: "ignoreErrors" });
+});
+
 test("a console whose server dies offers the others, and recovers", async ({ app, page, demo }) => {
   app.expectedErrors = /Failed to load resource/;
   await page.goto(`http://localhost:${PORT + 5}`);

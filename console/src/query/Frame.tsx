@@ -1,5 +1,6 @@
 import { ChartGantt, Download, Pencil, RotateCw, X } from "lucide-preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
+import type { Gathered, Span } from "../api/console";
 import type { Result, Statement } from "../api/cypher";
 import { UNREACHABLE, type ApiError } from "../api/http";
 import { prefetchTrace } from "../traces/cache";
@@ -30,7 +31,9 @@ interface Props {
 
 export function Frame({ run, onEdit, onRerun, onClose }: Props) {
   const { result, error } = run;
-  useEffect(() => result && prefetchTrace(run.traceId), [result]);
+  const [trace, setTrace] = useState<Gathered<Span>>();
+  useEffect(() => result && prefetchTrace(run.traceId, setTrace), [result]);
+  const executor = trace?.items.find((span) => span.name === "tx.routed")?.server;
   return (
     <article class="card frame">
       <header>
@@ -46,6 +49,7 @@ export function Frame({ run, onEdit, onRerun, onClose }: Props) {
         <footer class="row">
           <span class="grow" role="status">
             {outcome(run)}
+            {executor && `, executed on ${executor}`}
           </span>
           <a class="row" href={`#/traces/${run.traceId}`}>
             <ChartGantt size={15} />

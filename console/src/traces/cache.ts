@@ -15,7 +15,8 @@ export async function loadTrace(id: string): Promise<Gathered<Span>> {
 }
 
 /** Saves a statement's trace for a later click. Returns a function that cancels this. */
-export function prefetchTrace(id: string) {
-  const timer = setTimeout(() => void loadTrace(id).catch(() => {}), REPLICATION_GRACE_MS); // the view reports errors
+export function prefetchTrace(id: string, onLoaded: (trace: Gathered<Span>) => void) {
+  // Errors are left to the trace view.
+  const timer = setTimeout(() => void loadTrace(id).then(onLoaded, () => {}), REPLICATION_GRACE_MS);
   return () => clearTimeout(timer);
 }

@@ -11,7 +11,7 @@ import (
 )
 
 type (
-	board = *dashboard.DashboardBuilder
+	board = *dashboard.DashboardBuilder //nolint:staticcheck // its successor, schema v2, is experimental in Grafana 12
 	query = *prometheus.DataqueryBuilder
 )
 
@@ -22,6 +22,7 @@ func source(kind string) common.DataSourceRef {
 
 func newBoard(uid, title string) board {
 	tags := []string{"graticule"}
+	//nolint:staticcheck // schema v1, see board
 	return dashboard.NewDashboardBuilder(title).Uid(uid).Tags(tags).
 		Refresh("30s").Time("now-1h", "now").Tooltip(dashboard.DashboardCursorSyncCrosshair).
 		Link(dashboard.NewDashboardLinkBuilder("Graticule").Type(dashboard.DashboardLinkTypeDashboards).

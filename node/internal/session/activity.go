@@ -37,6 +37,8 @@ func (n *Manager) Activity(visible func(database, user string) bool) []Activity 
 		switch wait, waits := blocked[number]; {
 		case context.Cause(x.ctx) != nil:
 			a.Status = "Terminated"
+		case x.routedTo.Load() != nil:
+			a.Status = "Routed to " + *x.routedTo.Load()
 		case waits:
 			a.Status = "Blocked by " + transactionName(x.def.Name, wait.Lock.Transaction)
 		case x.commits.Load():

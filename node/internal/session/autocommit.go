@@ -23,7 +23,7 @@ const bufferedRows = 100_000
 // update.go tells.
 func (s *session) Run(ctx context.Context, cfg bolt.TxConfig, text string, params *graph.Map) (bolt.Result, error) {
 	ctx, root := s.trace(ctx, autoCommitSpan, cfg)
-	p, err := s.n.prepare(ctx, text, s.likelyDatabase(cfg.Database))
+	p, err := s.n.prepare(root.Span, text, s.likelyDatabase(cfg.Database))
 	if err != nil {
 		root.End(err)
 		return nil, err

@@ -44,7 +44,7 @@ func (t *tx) run(text string, params *graph.Map) (bolt.Result, error) {
 	if err := t.over(); err != nil { // ended between two statements: a short one would not notice
 		return nil, err
 	}
-	p, err := t.n.prepare(t.ctx, text, t.def)
+	p, err := t.n.prepare(t.span.Span, text, t.def)
 	if err != nil {
 		return nil, err
 	}
@@ -101,8 +101,8 @@ func (t *tx) over() error {
 }
 
 // prepare compiles a statement in the default language of a database (nil: Cypher 5).
-func (n *Manager) prepare(ctx context.Context, text string, d *catalog.Database) (*cypher.Prepared, error) {
-	_, span := n.Traces.Start(ctx, "cypher.prepare")
+func (n *Manager) prepare(root telemetry.Span, text string, d *catalog.Database) (*cypher.Prepared, error) {
+	span := root.Child("cypher.prepare")
 	p, err := n.Engine.Prepare(text, languageOf(d))
 	span.End(err)
 	return p, err

@@ -124,7 +124,7 @@ func (n *Manager) RunFor(ctx context.Context, req peer.Request) (any, error) {
 		}
 	}
 	state, _ := n.Catalog.State()
-	p, err := n.prepare(ctx, statement[0].AsString(), state.ByID(d.Def.ID))
+	p, err := n.prepare(span, statement[0].AsString(), state.ByID(d.Def.ID))
 	if err != nil {
 		return Forwarded{Failure: failure.Of(err)}, nil
 	}

@@ -28,7 +28,7 @@ type rootSpan struct {
 	statement            *cypher.Prepared // that names the transaction
 	began                time.Time
 	commitFrom, commitTo time.Duration // since began
-	poll                 bool
+	writes, poll         bool
 }
 
 // spanNames are the names of a root span by protocol.
@@ -43,7 +43,7 @@ var (
 func (s *session) trace(ctx context.Context, names spanNames, cfg bolt.TxConfig) (context.Context, rootSpan) {
 	if s.proxied { // the gateway has the root span
 		ctx, span := s.n.Traces.Start(observe.WithSpan(ctx, s.origin.Span), "tx.routed")
-		return ctx, rootSpan{Span: span}
+		return ctx, rootSpan{Span: span, began: time.Now(), poll: cfg.Read && fromConsole(cfg.Metadata)}
 	}
 	root := rootSpan{
 		client: s, name: names.bolt, traceparent: traceparent(cfg.Metadata), database: cfg.Database, began: time.Now(),
@@ -70,6 +70,7 @@ func fromConsole(metadata *graph.Map) bool {
 
 // note names the transaction after its first statement, or after an administration command.
 func (r *rootSpan) note(p *cypher.Prepared) {
+	r.writes = r.writes || p.Writes() && !p.Explain()
 	if r.statement == nil || p.Administers() {
 		r.statement = p
 	}
@@ -116,6 +117,9 @@ func (r *rootSpan) describe(span telemetry.Span) {
 	}
 	if host, _, err := net.SplitHostPort(s.info.Client); err == nil {
 		span.Text("client.address", host)
+	}
+	if r.writes {
+		span.Text(telemetry.KeyAccess, "write")
 	}
 	if r.statement != nil {
 		shape := s.n.Metrics.Queries.Shape(r.statement.Source())

@@ -14,7 +14,7 @@ import (
 
 // executing begins the span of a statement's run.
 func (t *tx) executing(p *cypher.Prepared) telemetry.Span {
-	_, span := t.n.Traces.Start(t.ctx, "cypher.execute")
+	span := t.span.Child("cypher.execute")
 	if span.Sampled() {
 		span.Text("db.query.text", cut(parser.Masked(p.Source())))
 	}
@@ -51,7 +51,11 @@ func traceparent(metadata *graph.Map) string {
 // ran measures a statement that has ended.
 func (t *tx) ran(p *cypher.Prepared, began time.Time, rows int64) {
 	took := time.Since(began)
-	observe.Latency(t.ctx, t.n.Metrics.Statements.WithLabelValues(t.def.Name), took)
+	if histogram := t.n.Metrics.Statements.WithLabelValues(t.def.Name); t.span.Sampled() {
+		observe.Latency(t.ctx, histogram, took)
+	} else {
+		histogram.Observe(took.Seconds())
+	}
 	t.count(p, took, rows, t.failure != nil)
 }
 
