@@ -1,15 +1,19 @@
+# Tests and linters compile as the binary does, so they test what ships and share its build cache.
+export CGO_ENABLED := 0
+export GOFLAGS := $(shell go env GOFLAGS) -trimpath
+
 .PHONY: help build run test race oracle e2e differ lint fuzz ci
 help:   ## list the targets
 	@grep -hE '^[a-z0-9-]+: .*##' $(MAKEFILE_LIST) | sed 's/: *##/\t/'
 build:  ## one static binary at bin/graticule
-	CGO_ENABLED=0 go build -trimpath -o bin/graticule ./cmd/graticule
+	go build -o bin/graticule ./cmd/graticule
 run: build ## build, then run a three-region cluster on this machine
 	./bin/graticule demo
 test:   ## all tests
 	go test -timeout 20m ./...
 race:   ## all tests under the race detector
-	go test -race -timeout 60m ./...
-lint:   ## formatting, vet, linters on new code, and the released Go API
+	CGO_ENABLED=1 go test -race -timeout 60m ./...
+lint: console-lint ## formatting, vet, linters on new code, and the released Go API
 	@test -z "$$(gofmt -l .)" || { gofmt -l .; exit 1; }
 	go vet ./...
 	scripts/lint
@@ -21,7 +25,8 @@ differ: ## play random statements at a real Neo4j and at the engine: ORACLE=bolt
 	go run ./internal/testing/difftest/differ -seed $(or $(SEED),1) -statements $(or $(STATEMENTS),2000) $(ARGS)
 e2e: build ## the demo under the official drivers of four languages
 	scripts/e2e
-ci: lint test e2e ## what CI runs
+ci:     ## what CI runs
+	.ci/run
 
 # Targets with tools of their own, one file per area.
 include $(wildcard make/*.mk)
