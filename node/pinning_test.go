@@ -66,6 +66,20 @@ func TestPinnedSessionsRunOnSecondaries(t *testing.T) {
 	wantPrinted(t, "counter", c.value(bi, "MATCH (c:Counter) RETURN c.n"), "80")
 	wantPrinted(t, "statements on the primary", metric(t, primary, executed), before)
 
+	c.run(admin, "CALL gds.graph.project('g', 'Report', '*')", nil)
+	for query, want := range map[string]string{
+		"CALL gds.degree.stream('g') YIELD nodeId RETURN count(*)": "[[2]] <nil>",
+		"CALL gds.degree.stream('g') YIELD nodeId CREATE (:Leak)":  "[] " + status.ForbiddenDueToTxType,
+	} {
+		tx := c.begin(admin)
+		if _, err := c.in(tx, "RETURN 1"); err != nil { // binds it to the primary
+			t.Fatal(err)
+		}
+		rows, err := c.in(tx, query)
+		wantPrinted(t, query, fmt.Sprint(rows, " ", codeOf(err)), want)
+		_ = tx.Close(t.Context())
+	}
+
 	tagged.stop()
 	wantPrinted(t, "without the tagged server", c.executor(t, bi, write, "RETURN 1"), "plain")
 	plain.stop()

@@ -69,9 +69,6 @@ func (t *Transaction) Close() {
 // Leader returns the database's leader as the executor knew it, or "".
 func (t *Transaction) Leader() string { return t.leader }
 
-// Uncommitted reports whether the transaction has run updates that wait for its commit.
-func (t *Transaction) Uncommitted() bool { return t.wrote }
-
 // Run starts a statement.
 func (t *Transaction) Run(text string, params *graph.Map, effect Effect) (*Result, error) {
 	opening := t.results == 0

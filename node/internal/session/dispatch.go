@@ -21,10 +21,9 @@ import (
 // route says where a transaction runs. Its first statement that needs the graph binds it to one server. A transaction
 // that runs elsewhere stays open here too, so that it can be listed, timed out and terminated on the client's server.
 type route struct {
-	pinned    bool               // no primary may run it
-	server    string             // that it is bound to; "" until then
-	remote    *proxy.Transaction // if that is another server
-	bookmarks []string           // of statements that ran outside of it
+	pinned bool               // no primary may run it
+	server string             // that it is bound to; "" until then
+	remote *proxy.Transaction // if that is another server
 }
 
 // locate attaches a new transaction to the local replica, unless another server should run it.
@@ -206,57 +205,41 @@ func (t *tx) noExecutor(last error) error {
 }
 
 // runOutside runs a statement as an auto-commit one, because its explicit transaction is bound to another server.
+// Neither may write: the statement would miss the transaction's writes, and a rollback would miss the statement's.
 func (t *tx) runOutside(text string, params *graph.Map) (bolt.Result, error) {
-	if t.store != nil && t.store.Written() || t.route.remote != nil && t.route.remote.Uncommitted() {
+	if t.sort != readQuery {
 		return nil, status.New(status.ForbiddenDueToTxType, "25N01",
-			"The statement must run on another server, which cannot see this transaction's writes. Commit them first.")
+			"The statement must run on another server than its transaction, which is possible only if neither writes. "+
+				"Run it in a transaction of its own.")
 	}
 	cfg := t.cfg
-	cfg.Database, cfg.Bookmarks = t.def.Name, slices.Concat(cfg.Bookmarks, t.route.bookmarks)
+	cfg.Database = t.def.Name
 	r, err := t.s.Run(t.ctx, cfg, text, params)
 	if err != nil {
 		return nil, err
 	}
-	return outsideResult{r, t}, nil
+	return outsideResult{r}, nil
 }
 
-// outsideResult holds its bookmark back until the enclosing transaction commits.
-type outsideResult struct {
-	bolt.Result
-	t *tx
-}
+// outsideResult has no bookmark, like any result in an explicit transaction.
+type outsideResult struct{ bolt.Result }
 
 func (r outsideResult) Summary() bolt.Summary {
 	sum := r.Result.Summary()
-	if sum.Bookmark != "" {
-		r.t.route.bookmarks, sum.Bookmark = append(r.t.route.bookmarks, sum.Bookmark), ""
-	}
+	sum.Bookmark = ""
 	return sum
 }
 
-func (r outsideResult) Discard(ctx context.Context) error {
-	err := r.Result.Discard(ctx)
-	if err == nil {
-		r.Summary() // COMMIT discards open results without asking for it
-	}
-	return err
-}
-
-// commitRouted commits the part of an explicit transaction that ran elsewhere, and returns the bookmark of all parts.
+// commitRouted commits the part of an explicit transaction that ran elsewhere, and returns the bookmark of both parts.
 func (t *tx) commitRouted() (string, error) {
-	if t.route.remote != nil {
-		bookmark, err := t.route.remote.Commit()
-		if err != nil {
-			return "", t.failsRemotely(err)
-		}
-		t.route.bookmarks = append(t.route.bookmarks, bookmark)
-	}
-	if len(t.route.bookmarks) == 0 {
+	if t.route.remote == nil {
 		return t.bookmark(), nil
 	}
-	marks := routing.Bookmarks{}
-	for _, text := range append(t.route.bookmarks, t.bookmark()) {
-		_ = marks.Parse(text) // servers made them
+	bookmark, err := t.route.remote.Commit()
+	if err != nil || t.system.Index == 0 {
+		return bookmark, t.failsRemotely(err)
 	}
-	return marks.String(), nil
+	marks := routing.Bookmarks{}
+	err = errors.Join(marks.Parse(bookmark), marks.Parse(t.bookmark()))
+	return marks.String(), err
 }

@@ -29,7 +29,7 @@ func (n *Manager) accept(ctx context.Context, req *proxy.Request) (proxy.Accepte
 	}
 	state, _ := n.Catalog.State()
 	def, replica := state.ByID(req.Database), n.Replicas.Get(req.Database)
-	if def == nil {
+	if def.ID == "" {
 		return proxy.Accepted{}, unavailable("The database was dropped or replaced.")
 	}
 	if replica == nil || req.Secondary && def.Role(n.ID) != "secondary" {
