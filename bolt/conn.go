@@ -79,6 +79,7 @@ type conn struct {
 	working bool                    // a message is being handled
 	since   time.Time               // since when
 	silent  time.Time               // since when nothing was sent, not even a NOOP
+	noops   time.Duration           // between NOOPs; written by run
 	look    *time.Timer             // looks after messages that take long
 	due     time.Time               // when look is due; zero when it does not run
 	watched bool                    // watch owns br
@@ -102,8 +103,9 @@ type conn struct {
 	state    state
 	session  Session
 	options  packstream.Options
-	out      []byte // answer not yet sent, in chunks
-	body     []byte // message being built
+	out      []byte    // answer not yet sent, in chunks
+	outSince time.Time // when the first message that out answers arrived
+	body     []byte    // message being built
 	info     ConnInfo
 	tx       Transaction
 	results  map[int64]*stream
@@ -126,7 +128,7 @@ type stream struct {
 }
 
 func newConn(s *Server, nc net.Conn, br *bufio.Reader, major, minor byte, login func()) *conn {
-	c := &conn{server: s, net: nc, br: br, major: major, minor: minor, login: login, messages: make(chan []byte, queueMax), results: map[int64]*stream{}, drained: make(chan struct{}, 1)}
+	c := &conn{server: s, net: nc, br: br, major: major, minor: minor, login: login, noops: noopInterval, messages: make(chan []byte, queueMax), results: map[int64]*stream{}, drained: make(chan struct{}, 1)}
 	c.life, c.abandon = context.WithCancelCause(context.Background())
 	c.messageMax.Store(loginMessageMax)
 	c.info = ConnInfo{ID: fmt.Sprintf("bolt-%d", s.ids.Add(1)), Client: nc.RemoteAddr().String(), Server: nc.LocalAddr().String(), Protocol: fmt.Sprintf("%d.%d", major, minor), Began: time.Now(), Kill: func() { nc.Close() }}
@@ -173,7 +175,7 @@ func (c *conn) run() {
 			_ = c.flush()
 			return
 		}
-		if !more || len(c.out) > 64<<10 {
+		if !more || len(c.out) > 64<<10 || c.since.Sub(c.outSince) > c.noops { // a long pipeline must not look like silence
 			if c.flush() != nil {
 				return
 			}

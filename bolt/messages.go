@@ -215,7 +215,7 @@ func (c *conn) hello(ctx context.Context, d *packstream.Decoder) error {
 	if c.atLeast(5, 4) {
 		hints.Put("telemetry.enabled", graph.False)
 	}
-	hints.Put("connection.recv_timeout_seconds", graph.Int(int64(receiveTimeout/time.Second)))
+	hints.Put("connection.recv_timeout_seconds", graph.Int(int64(c.chooseTimeout()/time.Second)))
 	if c.atLeast(5, 8) && c.server.cfg.Together != nil {
 		hints.Put("ssr.enabled", graph.Bool(c.server.cfg.Together())) // "server-side routing"
 	}

@@ -25,6 +25,21 @@ const (
 	inMax = 64 << 10
 )
 
+// chooseTimeout returns the receive timeout of this connection's driver, and paces NOOPs to fit it.
+func (c *conn) chooseTimeout() time.Duration {
+	if c.info.RoutingContext == nil || c.server.cfg.FailoverTimeout == nil {
+		return receiveTimeout
+	}
+	timeout := c.server.cfg.FailoverTimeout().Truncate(time.Second)
+	if timeout <= 0 {
+		return receiveTimeout
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.noops = min(noopInterval, timeout/8)
+	return timeout
+}
+
 // next waits for a message and notes that it is being handled.
 func (c *conn) next() (msg []byte, ok bool) {
 	c.mu.Lock()
@@ -59,6 +74,9 @@ func (c *conn) next() (msg []byte, ok bool) {
 		_ = c.net.SetReadDeadline(time.Time{})
 	}
 	c.working, c.since, c.silent = true, now, now
+	if len(c.out) == 0 {
+		c.outSince = now
+	}
 	if due := now.Add(watchDelay); c.due.IsZero() || c.due.After(due) { // it is not stopped at the end, so that it is touched once in a while and not with each message
 		c.due = due
 		c.look.Reset(watchDelay)
@@ -110,9 +128,9 @@ func (c *conn) lookAfter() {
 			c.watched = true
 			go c.watch()
 		}
-		if left = noopInterval - now.Sub(c.silent); left <= 0 {
+		if left = c.noops - now.Sub(c.silent); left <= 0 {
 			c.silent = now
-			left = noopInterval
+			left = c.noops
 			if c.atLeast(4, 1) { // older drivers take a NOOP for a message
 				go c.noop()
 			}

@@ -39,7 +39,10 @@ type Config struct {
 	// driver then goes on to the server that had the user's home database, and need
 	// not ask before each session where that is. nil means that it is not so.
 	Together func() bool
-	Logger   *slog.Logger
+	// FailoverTimeout returns the silence after which a routing driver should give a new connection up.
+	// nil, or less than a second, means the default of all connections.
+	FailoverTimeout func() time.Duration
+	Logger          *slog.Logger
 
 	HandshakeTimeout time.Duration // for a client to say what it speaks; default 5 s
 	LoginTimeout     time.Duration // from then until it has logged in; default 30 s

@@ -33,6 +33,9 @@ type Config struct {
 	TTL                time.Duration     // of a routing table; default 5 minutes
 	MaxLag             time.Duration     // beyond which a replica is avoided; default 10 s
 	Policies           map[string]Policy // by lower-case name; "default" applies to clients that name none
+
+	// FailoverTimeout is how long routing drivers wait for a silent server; default 6 s.
+	FailoverTimeout time.Duration
 }
 
 // LagLimit returns MaxLag or its default.

@@ -28,6 +28,9 @@ func routingSettings() []setting {
 			boolean(func(c *node.Config) *bool { return &c.Routing.ReadsOnWriters }).whileRunning()},
 		{"dbms.routing.max_lag", "10s", "How far a replica on this server may lag before clients are routed to others.",
 			durationFrom(2*time.Second, func(c *node.Config) *time.Duration { return &c.Routing.MaxLag }).whileRunning()},
+		{"dbms.routing.failover_timeout", "6s",
+			"How long a neo4j:// driver waits for a silent server, in whole seconds.",
+			durationFrom(time.Second, func(c *node.Config) *time.Duration { return &c.Routing.FailoverTimeout }).whileRunning()},
 		{"dbms.routing_ttl", "5m", "How long drivers may keep a routing table.",
 			durationFrom(time.Second, func(c *node.Config) *time.Duration { return &c.Routing.TTL }).whileRunning()},
 	}
