@@ -16,6 +16,9 @@ from neo4j.time import Date, DateTime, Duration, Time
 PORT = int(os.environ.get("E2E_BOLT_PORT", "7687"))
 AUTH = ("neo4j", "password123")
 URIS = [f"localhost:{PORT + i}" for i in range(6)]
+BALANCER = os.environ.get("E2E_BALANCER_PORT")  # then the only address
+if BALANCER:
+    URIS = [f"localhost:{BALANCER}"] * 6
 FIXED = pytz.FixedOffset(-210)
 DB = "neo4j"
 logging.getLogger("neo4j").setLevel(logging.ERROR)  # a retry that the tour provokes is no news
@@ -175,11 +178,11 @@ def routing(driver):
         with driver.session(database=DB) as s:
             return {(s.execute_write if mode == "w" else s.execute_read)(work)[1] for _ in range(20)}
 
-    ports = {PORT + i for i in range(6)}
+    ports = {int(u.split(":")[1]) for u in URIS}
     assert len(addresses("w")) == 1 and addresses("w") <= ports and addresses("r") <= ports
-    row = driver.execute_query("CALL dbms.routing.getRoutingTable({}, 'neo4j') YIELD ttl, servers").records[0]
+    row = driver.execute_query("CALL dbms.routing.getRoutingTable($c, 'neo4j') YIELD ttl, servers", c={"address": URIS[0]} if BALANCER else {}).records[0]
     table = {s["role"]: s["addresses"] for s in row["servers"]}
-    assert row["ttl"] > 0 and len(table["WRITE"]) == 1 and len({URIS.index(u) // 2 for u in table["ROUTE"]}) == len(table["ROUTE"]) == 3 and table["READ"] and set(table["READ"]) <= set(URIS), table
+    assert row["ttl"] > 0 and len(table["WRITE"]) == 1 and len({URIS.index(u) // 2 for u in table["ROUTE"]}) == len(table["ROUTE"]) == (1 if BALANCER else 3) and table["READ"] and set(table["READ"]) <= set(URIS), table
     shown = driver.execute_query("SHOW DATABASES YIELD name, role, writer, address, currentStatus WHERE name = 'neo4j'", database_="system").records
     assert len(shown) == 6 and sum(r["writer"] for r in shown) == 1 and {r["currentStatus"] for r in shown} == {"online"}, shown
     with GraphDatabase.driver("neo4j://" + URIS[5], auth=AUTH) as d:  # any server routes

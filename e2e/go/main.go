@@ -17,7 +17,13 @@ import (
 
 const db, password = "neo4j", "password123"
 
+// balancer is the port of the only address, if the tour goes through a load balancer.
+var balancer = os.Getenv("E2E_BALANCER_PORT")
+
 var uris = func() (out []string) {
+	if balancer != "" {
+		return slices.Repeat([]string{"localhost:" + balancer}, 6)
+	}
 	port, err := strconv.Atoi(os.Getenv("E2E_BOLT_PORT"))
 	if err != nil {
 		port = 7687
@@ -298,7 +304,11 @@ func routing(ctx context.Context, d driver) {
 	for _, s := range row[1].([]any) {
 		table[s.(map[string]any)["role"]] = s.(map[string]any)["addresses"].([]any)
 	}
-	want([]int{len(table["WRITE"]), len(table["ROUTE"])}, []int{1, 3}) // a router in each region
+	routers := 3 // one in each region
+	if balancer != "" {
+		routers = 1
+	}
+	want([]int{len(table["WRITE"]), len(table["ROUTE"])}, []int{1, routers})
 	that(len(table["READ"]) > 0)
 	shown := do(ctx, d, "system", "SHOW DATABASES YIELD name, role, writer, address, currentStatus WHERE name = 'neo4j'", nil)
 	writers := 0

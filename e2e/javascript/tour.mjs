@@ -6,7 +6,8 @@ import neo4j, { Neo4jError } from 'neo4j-driver'
 
 const version = createRequire(import.meta.url)('neo4j-driver/package.json').version
 const port = Number(process.env.E2E_BOLT_PORT ?? 7687)
-const uris = Array.from({ length: 6 }, (_, i) => `localhost:${port + i}`)
+const balancer = process.env.E2E_BALANCER_PORT // then the only address
+const uris = Array.from({ length: 6 }, (_, i) => `localhost:${balancer ?? port + i}`)
 const password = 'password123'
 const auth = neo4j.auth.basic('neo4j', password)
 const db = 'neo4j'
@@ -185,10 +186,10 @@ async function routing (driver) {
   const writers = await addresses('executeWrite')
   const readers = await addresses('executeRead')
   assert.ok(writers.length === 1 && [...writers, ...readers].every(a => uris.includes(a)), `${writers} ${readers}`)
-  const row = await one(driver, "CALL dbms.routing.getRoutingTable({}, 'neo4j') YIELD ttl, servers")
+  const row = await one(driver, "CALL dbms.routing.getRoutingTable($c, 'neo4j') YIELD ttl, servers", { c: balancer ? { address: uris[0] } : {} })
   const table = Object.fromEntries(row.get('servers').map(s => [s.role, s.addresses]))
   assert.ok(row.get('ttl').toNumber() > 0 && table.WRITE.length === 1 && table.READ.length > 0 && table.READ.every(a => uris.includes(a)))
-  assert.deepEqual(table.ROUTE.map((u) => Math.floor(uris.indexOf(u) / 2)).sort(), [0, 1, 2]) // a router in each region
+  assert.deepEqual(table.ROUTE.map((u) => Math.floor(uris.indexOf(u) / 2)).sort(), balancer ? [0] : [0, 1, 2]) // a router in each region
   const { records } = await driver.executeQuery("SHOW DATABASES YIELD name, role, writer, address, currentStatus WHERE name = 'neo4j'", {}, { database: 'system' })
   assert.deepEqual([records.length, records.filter(r => r.get('writer')).length, records.filter(r => r.get('currentStatus') === 'online').length], [6, 1, 6])
   const any = open(`neo4j://${uris[5]}`) // any server routes

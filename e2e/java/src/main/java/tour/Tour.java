@@ -32,6 +32,7 @@ import org.neo4j.driver.exceptions.TransientException;
 
 /** A tour of a running demo with the official Java driver; the steps are those of ../tour.py. */
 public final class Tour {
+    static final String BALANCER = System.getenv("E2E_BALANCER_PORT"); // then the only address
     static final String DB = "neo4j", PASSWORD = "password123";
     static final AuthToken AUTH = AuthTokens.basic("neo4j", PASSWORD);
     static final List<String> URIS = new ArrayList<>();
@@ -42,7 +43,7 @@ public final class Tour {
         LOG.setLevel(Level.SEVERE);
         var began = System.nanoTime();
         var port = Integer.parseInt(System.getenv().getOrDefault("E2E_BOLT_PORT", "7687"));
-        for (var i = 0; i < 6; i++) URIS.add("localhost:" + (port + i));
+        for (var i = 0; i < 6; i++) URIS.add("localhost:" + (BALANCER == null ? port + i : Integer.parseInt(BALANCER)));
         login();
         try (var driver = open("neo4j://" + URIS.get(0))) {
             run(driver, "MATCH (n:Tour) DETACH DELETE n", Map.of());
@@ -195,13 +196,13 @@ public final class Tour {
             }
             that(writers.size() == 1 && URIS.containsAll(writers) && URIS.containsAll(readers), writers + " " + readers);
         }
-        var row = one(driver, "CALL dbms.routing.getRoutingTable({}, 'neo4j') YIELD ttl, servers", Map.of());
+        var row = one(driver, "CALL dbms.routing.getRoutingTable($c, 'neo4j') YIELD ttl, servers", Map.of("c", BALANCER == null ? Map.of() : Map.of("address", URIS.get(0))));
         that(row.get("ttl").asLong() > 0, row);
         for (var entry : row.get("servers").values()) {
             var addresses = entry.get("addresses").asList(v -> v.asString());
             that(!addresses.isEmpty() && URIS.containsAll(addresses), entry);
             var role = entry.get("role").asString();
-            that(role.equals("WRITE") ? addresses.size() == 1 : role.equals("READ") || addresses.size() == 3, entry);
+            that(role.equals("WRITE") ? addresses.size() == 1 : role.equals("READ") || addresses.size() == (BALANCER == null ? 3 : 1), entry);
         }
         var shown = driver.executableQuery("SHOW DATABASES YIELD name, role, writer, address, currentStatus WHERE name = 'neo4j'").withConfig(on("system")).execute().records();
         that(shown.size() == 6 && shown.stream().filter(r -> r.get("writer").asBoolean()).count() == 1, shown);
