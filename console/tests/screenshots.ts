@@ -47,11 +47,14 @@ test("every view", async ({ app, page, demo }) => {
 });
 
 test("2,000 nodes", async ({ app, page }) => {
+  test.slow();
   await app.logIn();
   const frame = await app.run(`UNWIND range(0, 1999) AS i CREATE (n:Item {id: i}) WITH collect(n) AS items
     UNWIND range(1, 1999) AS i WITH items[i] AS a, items[i / 5] AS b CREATE p = (a)-[:PART_OF]->(b) RETURN p`);
   await frame.getByLabel("Graph of 2,000 nodes").focus();
+  const devtools = await page.context().newCDPSession(page);
   for (const phase of ["layout", "zooming"]) {
+    await devtools.send("Performance.enable", { timeDomain: "threadTicks" });
     const median = await frame.locator("canvas").evaluate(async (canvas, zooming) => {
       const times = [],
         { x, y, width, height } = canvas.getBoundingClientRect();
@@ -66,7 +69,10 @@ test("2,000 nodes", async ({ app, page }) => {
       }
       return times.sort((a, b) => a - b)[60]!;
     }, phase === "zooming");
-    console.log(`median frame during ${phase}: ${median.toFixed(0)} ms`);
+    const { metrics } = await devtools.send("Performance.getMetrics");
+    await devtools.send("Performance.disable");
+    const cpu = (1000 * metrics.find((metric) => metric.name === "TaskDuration")!.value) / 120;
+    console.log(`${phase}: median frame ${median.toFixed(0)} ms, mean main-thread CPU ${cpu.toFixed(0)} ms`);
   }
   await page.screenshot({ path: join(ROOT, "build/screenshots/large-graph.png") });
 });

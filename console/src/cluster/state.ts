@@ -38,7 +38,7 @@ export interface ClusterEvent {
   message: string;
 }
 
-export const SURVIVES = { nothing: "No failure", server: "Server loss", zone: "Zone loss", region: "Region loss" };
+export const SURVIVES = { nothing: "No further loss", server: "Server loss", zone: "Zone loss", region: "Region loss" };
 
 const list = async <T>(statement: string) => ({ items: await readRecords<T>("system", statement) });
 
