@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"sync"
 
@@ -192,6 +193,9 @@ func (e *Engine) Prepare(text string, version int) (_ *Prepared, err error) {
 			return nil, status.InVersion(stmt.Version, err)
 		}
 		p.kind = commandKind(stmt.Command)
+	}
+	if len(text) > parser.TextMax { // the cache is bounded by count alone
+		return p, nil
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -487,7 +491,12 @@ func (c *Cursor) Counters() *exec.Counters {
 }
 
 // Notifications gives the hints to the client. The caller must not change them.
-func (c *Cursor) Notifications() []status.Notification { return c.notes }
+func (c *Cursor) Notifications() []status.Notification {
+	if c.result == nil {
+		return c.notes
+	}
+	return append(slices.Clip(c.notes), c.result.Warnings()...)
+}
 
 // Plan gives the plan of EXPLAIN, nil otherwise; Profile that of PROFILE.
 func (c *Cursor) Plan() *PlanNode { return c.plan }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"graticule/cypher/ast"
+	"graticule/cypher/internal/ddl"
 	"graticule/graph"
 )
 
@@ -248,7 +249,7 @@ func (e *elementType) equal(o *elementType) bool {
 
 // --- how it is written ---
 
-func quoted(name string) string { return "`" + quoteNames([]string{name})[0] + "`" }
+func quoted(name string) string { return ddl.Name(name) }
 
 func (p elementProperty) typeText() string {
 	t := cmp.Or(p.typ, "ANY")
@@ -309,7 +310,7 @@ func (t *graphType) constraintText(d graph.Constraint) string {
 	case graph.ConstraintNodeType, graph.ConstraintRelType:
 		what = "IS :: " + d.PropertyType
 	}
-	return fmt.Sprintf("CONSTRAINT %s FOR %s REQUIRE (%s) %s", quoted(d.Name), pattern, propertyTexts(variable, d.Properties), what)
+	return fmt.Sprintf("CONSTRAINT %s FOR %s REQUIRE (%s) %s", quoted(d.Name), pattern, ddl.Properties(variable, d.Properties), what)
 }
 
 // text writes the whole graph type; ALTER CURRENT GRAPH TYPE SET reads it.

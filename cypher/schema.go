@@ -8,6 +8,7 @@ import (
 	"graticule/cypher/ast"
 	"graticule/cypher/exec"
 	"graticule/cypher/fn"
+	"graticule/cypher/internal/ddl"
 	"graticule/cypher/notice"
 	"graticule/graph"
 	"graticule/status"
@@ -25,6 +26,14 @@ func (p *Prepared) runSchema(g exec.Graph, cmd ast.Command, params *graph.Map) (
 		d := graph.Index{Name: given, Type: graph.IndexType(cmd.Kind), Relationship: cmd.Relationship, Labels: cmd.Labels, Properties: keys(cmd.Properties)}
 		if d.Options, err = p.indexOptions(d.Type, indexTitle(cmd), cmd.Options, params); err != nil {
 			return nil, nil, err
+		}
+		if filters := keys(cmd.Filters); len(filters) > 0 {
+			all := slices.Concat(d.Properties, filters)
+			if len(slices.Compact(slices.Sorted(slices.Values(all)))) < len(all) {
+				return nil, nil, status.New("Neo.ClientError.Schema.RepeatedPropertyInCompositeSchema", "22N76",
+					"Index on (:%s {%s}) includes a property more than once.", strings.Join(d.Labels, ":"), strings.Join(all, ", "))
+			}
+			d.Options.Put(ddl.FiltersOption, graph.Strings(filters))
 		}
 		if there := indexThere(g, d); cmd.IfNotExists && there != nil {
 			return c, []status.Notification{notice.AlreadyThere(commandText(cmd, d.Name, false), existingIndex(*there))}, nil

@@ -41,7 +41,7 @@ func checkSchema(cmd ast.Command, source string, version int) (err error) {
 		if err := checkLookup(c, source); err != nil {
 			return err
 		}
-		if err := variables(c.Variable, c.Properties); err != nil {
+		if err := variables(c.Variable, slices.Concat(c.Properties, c.Filters)); err != nil {
 			return err
 		}
 		return checkOptions(c, c.Options, indexTitle(c), source)

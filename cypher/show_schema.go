@@ -2,11 +2,11 @@ package cypher
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
 	"graticule/cypher/exec"
+	"graticule/cypher/internal/ddl"
 	"graticule/graph"
 	"graticule/graph/temporal"
 )
@@ -32,17 +32,15 @@ func showIndexes(g exec.Graph, filter string, version int) ([]ShowColumn, [][]gr
 		}
 		options, provider := d.Options, graph.String(indexProviders[d.Type][0])
 		if v, ok := options.Get("indexProvider"); ok {
-			if provider = v; version >= 25 {
-				config, _ := options.Get("indexConfig")
-				options = graph.NewMap(1)
-				options.Put("indexConfig", config)
-			}
+			config, _ := options.Get("indexConfig")
+			provider, options = v, plainOptions(v, version)
+			options.Put("indexConfig", config)
 		} else {
 			options = plainOptions(provider, version)
 		}
-		create := createIndexText(d)
+		create := ddl.Index(d)
 		if d.Constraint != "" {
-			create = createConstraintText(owners[d.Constraint])
+			create = ddl.Constraint(owners[d.Constraint])
 		}
 		reads, last := g.IndexReads(d.ID), graph.Null
 		if reads.Count > 0 {
@@ -50,7 +48,7 @@ func showIndexes(g exec.Graph, filter string, version int) ([]ShowColumn, [][]gr
 		}
 		rows = append(rows, []graph.Value{
 			graph.Int(int64(d.ID)), graph.String(d.Name), graph.String(state), graph.Float(d.Populated), graph.String(string(d.Type)), entityType(d.Relationship),
-			stringsOrNull(d.Labels), stringsOrNull(d.Properties), provider, textOrNull(d.Constraint), last, graph.Int(reads.Count),
+			stringsOrNull(d.Labels), stringsOrNull(slices.Concat(d.Properties, ddl.Filters(d))), provider, textOrNull(d.Constraint), last, graph.Int(reads.Count),
 			temporal.FromTime(reads.Since.UTC()), graph.MapOf(options), graph.String(d.Failure), graph.String(create),
 		})
 	}
@@ -67,66 +65,6 @@ func plainOptions(provider graph.Value, version int) *graph.Map {
 	return m
 }
 
-// schemaPattern gives the pattern of a CREATE statement and the variable in it.
-func schemaPattern(relationship bool, tokens []string) (pattern, variable string) {
-	names := "`" + strings.Join(quoteNames(tokens), "`|`") + "`"
-	if relationship {
-		return "()-[r:" + names + "]-()", "r"
-	}
-	return "(n:" + names + ")", "n"
-}
-
-func quoteNames(names []string) []string {
-	out := make([]string, len(names))
-	for i, n := range names {
-		out[i] = strings.ReplaceAll(n, "`", "``")
-	}
-	return out
-}
-
-func propertyTexts(variable string, props []string) string {
-	parts := quoteNames(props)
-	for i, p := range parts {
-		parts[i] = variable + ".`" + p + "`"
-	}
-	return strings.Join(parts, ", ")
-}
-
-func createIndexText(d graph.Index) string {
-	name := quoteNames([]string{d.Name})[0]
-	if d.Type == graph.IndexLookup {
-		if d.Relationship {
-			return "CREATE LOOKUP INDEX `" + name + "` FOR ()-[r]-() ON EACH type(r)"
-		}
-		return "CREATE LOOKUP INDEX `" + name + "` FOR (n) ON EACH labels(n)"
-	}
-	pattern, variable := schemaPattern(d.Relationship, d.Labels)
-	on := "ON (" + propertyTexts(variable, d.Properties) + ")"
-	if d.Type == graph.IndexFulltext {
-		on = "ON EACH [" + propertyTexts(variable, d.Properties) + "]"
-	}
-	return fmt.Sprintf("CREATE %s INDEX `%s` FOR %s %s%s", d.Type, name, pattern, on, optionsText(d.Options))
-}
-
-// optionsText gives the OPTIONS of a CREATE statement, nothing when there is no configuration.
-func optionsText(m *graph.Map) string {
-	v, _ := m.Get("indexConfig")
-	if v.Kind() != graph.KindMap || v.AsMap().Len() == 0 {
-		return ""
-	}
-	keys := slices.Clone(v.AsMap().Keys())
-	slices.Sort(keys)
-	for i, k := range keys {
-		e, _ := v.AsMap().Get(k)
-		text := prettyValue(e)
-		if e.Kind() == graph.KindString {
-			text = "'" + e.AsString() + "'"
-		}
-		keys[i] = "`" + k + "`: " + text
-	}
-	return " OPTIONS {indexConfig: {" + strings.Join(keys, ",") + "}}"
-}
-
 // showConstraints lists the constraints as the version of the language has them.
 func showConstraints(g exec.Graph, filter string, version int) ([]ShowColumn, [][]graph.Value) {
 	constraints := g.Constraints()
@@ -141,7 +79,7 @@ func showConstraints(g exec.Graph, filter string, version int) ([]ShowColumn, []
 			options = graph.MapOf(plainOptions(graph.String(indexProviders[graph.IndexRange][0]), version))
 		}
 		if !d.Dependent {
-			create = graph.String(createConstraintText(d))
+			create = graph.String(ddl.Constraint(d))
 		}
 		row := []graph.Value{graph.Int(int64(d.ID)), graph.String(d.Name), graph.Null, entityType(d.Relationship), graph.Strings([]string{d.Label}), stringsOrNull(d.Properties)}
 		if version >= 25 {
@@ -193,22 +131,4 @@ func constraintWanted(d graph.Constraint, words []string) bool {
 		}
 		return !strings.HasSuffix(kind, w)
 	})
-}
-
-func createConstraintText(d graph.Constraint) string {
-	pattern, variable := schemaPattern(d.Relationship, []string{d.Label})
-	var what string
-	switch d.Type {
-	case graph.ConstraintNodeKey:
-		what = "IS NODE KEY"
-	case graph.ConstraintRelKey:
-		what = "IS RELATIONSHIP KEY"
-	case graph.ConstraintNodeExists, graph.ConstraintRelExists:
-		what = "IS NOT NULL"
-	case graph.ConstraintNodeType, graph.ConstraintRelType:
-		what = "IS :: " + d.PropertyType
-	default:
-		what = "IS UNIQUE"
-	}
-	return fmt.Sprintf("CREATE CONSTRAINT `%s` FOR %s REQUIRE (%s) %s", quoteNames([]string{d.Name})[0], pattern, propertyTexts(variable, d.Properties), what)
 }

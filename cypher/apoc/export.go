@@ -1,118 +1,59 @@
 package apoc
 
 import (
-	"fmt"
+	"cmp"
 	"strconv"
 	"strings"
-	"time"
 
 	"graticule/cypher/exec"
 	"graticule/graph"
 )
 
+// progressResults ends the signatures of imports, and of all exports but those to Cypher.
+const progressResults = ") :: (file :: STRING, source :: STRING, format :: STRING, nodes :: INTEGER, relationships :: INTEGER, properties :: INTEGER, time :: INTEGER, rows :: INTEGER, batchSize :: INTEGER, batches :: INTEGER, done :: BOOLEAN, data :: ANY)"
+
 // exporting are the procedures that write the graph, a part of it or the rows of a
-// statement as text. Clients get the text: there is no folder to export to.
+// statement as text, to the client or into the import folder.
 func exporting() []*exec.Procedure {
-	const results = ") :: (file :: STRING, source :: STRING, format :: STRING, nodes :: INTEGER, relationships :: INTEGER, properties :: INTEGER, time :: INTEGER, rows :: INTEGER, batchSize :: INTEGER, batches :: INTEGER, done :: BOOLEAN, data :: ANY)"
 	var out []*exec.Procedure
 	for _, f := range []struct {
-		name, config, statement string
-		write                   func(x *export, s *selection) error
+		name, file, rest, statement string
+		write                       func(x *export, s *selection) error
 	}{
-		{"csv", "config :: MAP", "query", (*export).csv},
-		{"json", "config = {} :: MAP", "statement", (*export).json},
+		{"csv", "file", "config :: MAP" + progressResults, "query", (*export).csv},
+		{"json", "file", "config = {} :: MAP" + progressResults, "statement", (*export).json},
+		{"graphml", "file", "config :: MAP" + progressResults, "statement", (*export).graphML},
+		{"cypher", "file = ", "config = {} :: MAP" + cypherResults, "statement", (*export).cypher},
 	} {
 		add := func(what, inputs, description string, choose func(c *call) (*selection, error)) {
-			out = append(out, procedure("READ", "apoc.export."+f.name+"."+what+"("+inputs+", "+f.config+results, description, func(c *call) ([][]graph.Value, error) {
+			out = append(out, procedure("READ", "apoc.export."+f.name+"."+what+"("+inputs+f.file+" :: STRING, "+f.rest, description, func(c *call) ([][]graph.Value, error) {
 				return c.export(f.name, choose, f.write)
 			}))
 		}
-		add("all", "file :: STRING", "Exports the whole graph.", func(c *call) (*selection, error) {
-			nodes, err := c.Query("MATCH (n) RETURN collect(n)", nil)
-			if err != nil {
-				return nil, err
-			}
-			rels, err := c.Query("MATCH ()-[r]->() RETURN collect(r)", nil)
-			if err != nil {
-				return nil, err
-			}
-			return entitiesOf("database", "Collection", nodes.Values[0][0], rels.Values[0][0])
-		})
-		add("data", "nodes :: LIST<NODE>, rels :: LIST<RELATIONSHIP>, file :: STRING", "Exports some nodes and relationships.", func(c *call) (*selection, error) {
+		add("all", "", "Exports the whole graph.", (*call).wholeGraph)
+		add("data", "nodes :: LIST<NODE>, rels :: LIST<RELATIONSHIP>, ", "Exports some nodes and relationships.", func(c *call) (*selection, error) {
 			return entitiesOf("data", "List", c.arg("nodes"), c.arg("rels"))
 		})
-		add("graph", "graph :: MAP, file :: STRING", "Exports the nodes and relationships of a map.", func(c *call) (*selection, error) {
+		add("graph", "graph :: MAP, ", "Exports the nodes and relationships of a map.", func(c *call) (*selection, error) {
 			m := c.mapping("graph")
 			return entitiesOf("graph", "Collection", option(m, "nodes"), option(m, "relationships"))
 		})
-		add("query", f.statement+" :: STRING, file :: STRING", "Exports the rows of a statement.", func(c *call) (*selection, error) {
-			p := option(c.mapping("config"), "params")
-			if p.Kind() != graph.KindMap {
-				p = graph.MapOf(&graph.Map{})
+		add("query", f.statement+" :: STRING, ", "Exports the rows of a statement.", func(c *call) (*selection, error) {
+			s := c.selectRows(c.text(f.statement))
+			if f.name == "graphml" || f.name == "cypher" {
+				return c.subgraphOf(s)
 			}
-			rows, err := c.Query(c.text(f.statement), p.AsMap())
-			if err != nil {
-				return nil, err
-			}
-			return &selection{source: "statement: cols(" + strconv.Itoa(len(rows.Columns)) + ")", rows: rows}, nil
+			return s, nil
 		})
-	}
-	return out
-}
-
-// selection is what is exported: rows, or nodes and relationships.
-type selection struct {
-	source      string
-	rows        *exec.Rows
-	nodes, rels []graph.Value
-}
-
-// entitiesOf selects nodes and relationships; class is how APOC knows their lists.
-func entitiesOf(source, class string, nodes, rels graph.Value) (*selection, error) {
-	for name, v := range map[string]graph.Value{"nodes": nodes, "rels": rels} {
-		if v.Kind() != graph.KindList {
-			return nil, &failure{"java.lang.NullPointerException", fmt.Sprintf("Cannot invoke \"java.util.%s.size()\" because \"%s\" is null", class, name)}
+		if f.name == "cypher" {
+			add("schema", "", "Exports the indexes and constraints.", func(c *call) (*selection, error) {
+				s, err := c.wholeGraph()
+				s.nodes, s.rels = listed(nil), listed(nil)
+				return s, err
+			})
 		}
 	}
-	s := &selection{nodes: nodes.AsList(), rels: rels.AsList()}
-	s.source = fmt.Sprintf("%s: nodes(%d), rels(%d)", source, len(s.nodes), len(s.rels))
-	return s, nil
-}
-
-// export is one call: the text so far, and what was counted.
-type export struct {
-	c      *call
-	config *graph.Map
-	w      exportWriter
-	result func(done bool) // hands the text on
-
-	batchSize, batches           int64
-	nodes, rels, properties, all int64
-}
-
-func (c *call) export(format string, choose func(c *call) (*selection, error), write func(x *export, s *selection) error) ([][]graph.Value, error) {
-	config := c.mapping("config")
-	if !c.arg("file").IsNull() || !truth(config, "stream", false) {
-		return nil, failed("Export to files not enabled, please set apoc.export.file.enabled=true in your apoc.conf.\nOtherwise, if you are running in a cloud environment without filesystem access, use the `{stream:true}` config and null as a 'file' parameter to stream the export back to your client.")
-	}
-	began := time.Now()
-	s, err := choose(c)
-	if err != nil {
-		return nil, err
-	}
-	x := &export{c: c, config: config, w: exportWriter{jsonWriter: jsonWriter{c: c.Functions()}, full: truth(config, "writeNodeProperties", true)}, batchSize: number(config, "batchSize", 20_000)}
-	var rows [][]graph.Value
-	x.result = func(done bool) {
-		rows = append(rows, []graph.Value{
-			graph.Null, graph.String(s.source), graph.String(format), graph.Int(x.nodes), graph.Int(x.rels), graph.Int(x.properties), graph.Int(time.Since(began).Milliseconds()),
-			graph.Int(x.all), graph.Int(x.batchSize), graph.Int(x.batches), graph.Bool(done), graph.String(string(x.w.out)),
-		})
-		x.w.out = x.w.out[:0]
-	}
-	if err := write(x, s); err != nil {
-		return nil, err
-	}
-	return rows, nil
+	return out
 }
 
 // count counts what a value holds.
@@ -173,42 +114,39 @@ func (x *export) json(s *selection) error {
 		parts = [4]string{"", "\n", "", ""}
 	}
 	x.w.out = append(x.w.out, parts[0]...)
-	groups := [][]graph.Value{s.nodes, s.rels}
-	if s.rows != nil {
-		groups = groups[:1]
-		for _, row := range s.rows.Values {
-			groups[0] = append(groups[0], graph.MapOf(rowMap(s.rows.Columns, row, graph.NewMap(len(row)))))
+	written, inGroup := false, false
+	write := func(v graph.Value) error {
+		if inGroup {
+			x.w.out = append(x.w.out, parts[1]...)
 		}
-		x.all = int64(len(s.rows.Values))
+		written, inGroup = true, true
+		if format == "JSON_ID_AS_KEYS" && s.rows == nil {
+			x.w.text(idText(v))
+			x.w.out = append(x.w.out, ':')
+		}
+		return cmp.Or(x.count(v), x.w.record(v), x.drain())
 	}
-	written := false
-	for i, group := range groups {
-		if i > 0 && (len(group) > 0 && written || len(parts[2]) > 1) {
-			x.w.out = append(x.w.out, parts[2]...)
+	var err error
+	if s.rows != nil {
+		var columns []string
+		err = s.rows(func(names []string) { columns = names }, func(row []graph.Value) error {
+			x.all++
+			return write(graph.MapOf(rowMap(columns, row, graph.NewMap(len(row)))))
+		})
+	} else if err = s.nodes(write); err == nil {
+		if parts[2] != parts[1] {
+			x.w.out, inGroup = append(x.w.out, parts[2]...), false
 		}
-		for j, v := range group {
-			if j > 0 {
-				x.w.out = append(x.w.out, parts[1]...)
-			}
-			if err := x.count(v); err != nil {
-				return err
-			}
-			if format == "JSON_ID_AS_KEYS" && s.rows == nil {
-				x.w.text(idText(v))
-				x.w.out = append(x.w.out, ':')
-			}
-			if err := x.w.record(v); err != nil {
-				return err
-			}
-			written = true
-		}
+		err = s.rels(write)
+	}
+	if err != nil {
+		return err
 	}
 	x.w.out = append(x.w.out, parts[3]...)
 	if !written {
 		x.batches = 1
 	}
-	x.result(true)
-	return nil
+	return x.result(true)
 }
 
 func idText(v graph.Value) string {

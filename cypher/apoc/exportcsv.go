@@ -1,6 +1,7 @@
 package apoc
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -15,10 +16,12 @@ func (x *export) csv(s *selection) error {
 	if err != nil {
 		return err
 	}
+	if truth(x.config, "bulkImport", false) {
+		return x.bulkCSV(s, f)
+	}
 	line := func(fields []string) { x.w.out = f.line(x.w.out, fields) }
 	if s.rows != nil {
-		line(s.rows.Columns)
-		for _, row := range s.rows.Values {
+		err := s.rows(line, func(row []graph.Value) error {
 			fields := make([]string, len(row))
 			for i, v := range row {
 				if fields[i], err = x.cell(v); err != nil {
@@ -37,11 +40,10 @@ func (x *export) csv(s *selection) error {
 			}
 			line(fields)
 			x.all++
-			x.endBatch()
-		}
+			return x.endBatch()
+		})
 		x.batches++
-		x.result(true)
-		return nil
+		return cmp.Or(err, x.result(true))
 	}
 	ofNodes, err := x.keys(s.nodes)
 	if err != nil {
@@ -52,7 +54,7 @@ func (x *export) csv(s *selection) error {
 		return err
 	}
 	line(slices.Concat([]string{"_id", "_labels"}, ofNodes, []string{"_start", "_end", "_type"}, ofRels))
-	for _, n := range s.nodes {
+	err = s.nodes(func(n graph.Value) error {
 		fields := []string{idText(n), ""}
 		labels, _ := x.w.c.Entities.Labels(n.NodeID())
 		for _, l := range labels.AsListOrNil() {
@@ -63,12 +65,12 @@ func (x *export) csv(s *selection) error {
 		}
 		x.w.out = f.fields(x.w.out, fields)
 		x.w.out = append(append(x.w.out, strings.Repeat(f.delimiter, 3+len(ofRels))...), '\n')
-		if err := x.count(n); err != nil {
-			return err
-		}
-		x.endBatch()
+		return cmp.Or(x.count(n), x.endBatch())
+	})
+	if err != nil {
+		return err
 	}
-	for _, r := range s.rels {
+	err = s.rels(func(r graph.Value) error {
 		start, end, _ := x.w.c.Entities.Ends(r.RelID())
 		fields, err := x.values([]string{idText(graph.NodeRef(start)), idText(graph.NodeRef(end)), x.w.c.Entities.RelationshipType(r.RelID())}, r, ofRels)
 		if err != nil {
@@ -76,37 +78,32 @@ func (x *export) csv(s *selection) error {
 		}
 		x.w.out = append(x.w.out, strings.Repeat(f.delimiter, 2+len(ofNodes))...)
 		line(fields)
-		if err := x.count(r); err != nil {
-			return err
-		}
-	}
-	x.endBatch()
+		return cmp.Or(x.count(r), x.drain())
+	})
+	err = cmp.Or(err, x.endBatch())
 	x.batches++
-	x.result(true)
-	return nil
+	return cmp.Or(err, x.result(true))
 }
 
 // endBatch hands on what there is when another batch is full.
-func (x *export) endBatch() {
+func (x *export) endBatch() error {
 	if x.batchSize > 0 && x.all/x.batchSize > x.batches {
 		x.batches++
-		x.result(false)
+		return x.result(false)
 	}
+	return x.drain()
 }
 
 // keys gives the names of all properties of entities, in order.
-func (x *export) keys(entities []graph.Value) ([]string, error) {
+func (x *export) keys(entities scan) ([]string, error) {
 	all := map[string]bool{}
-	for _, e := range entities {
-		p, err := x.w.c.Properties(e)
-		if err != nil {
-			return nil, err
-		}
-		for _, k := range p.Keys() {
+	err := x.described(entities, func(e *exported) error {
+		for _, k := range e.properties.Keys() {
 			all[k] = true
 		}
-	}
-	return slices.Sorted(maps.Keys(all)), nil
+		return nil
+	})
+	return slices.Sorted(maps.Keys(all)), err
 }
 
 // values appends a field for each property of an entity.
@@ -131,7 +128,7 @@ func (x *export) cell(v graph.Value) (string, error) {
 	switch v.Kind() {
 	case graph.KindNull:
 		return "", nil
-	case graph.KindNode, graph.KindRel, graph.KindPath, graph.KindList, graph.KindMap, graph.KindPoint:
+	case graph.KindNode, graph.KindRel, graph.KindPath, graph.KindList, graph.KindMap, graph.KindPoint, graph.KindBytes:
 		w := exportWriter{jsonWriter: jsonWriter{c: x.w.c}}
 		err := w.value(v)
 		return string(w.out), err

@@ -1,6 +1,7 @@
 package apoc
 
 import (
+	"encoding/base64"
 	"fmt"
 	"math"
 	"strconv"
@@ -38,6 +39,8 @@ func (w *jsonWriter) value(v graph.Value) error {
 		}
 	case graph.KindString:
 		w.text(v.AsString())
+	case graph.KindBytes:
+		w.text(base64.StdEncoding.EncodeToString(v.AsBytes()))
 	case graph.KindList:
 		return w.list(v.AsList())
 	case graph.KindMap:

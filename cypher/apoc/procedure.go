@@ -176,7 +176,7 @@ func statement(build func(c *call) (string, *graph.Map, error)) func(c *call) ([
 func Procedures() []*exec.Procedure {
 	var out []*exec.Procedure
 	for _, group := range [][]*exec.Procedure{creating(), merging(), running(), periodic(), paths(), refactoring(), meta(), schema(), loading(),
-		exporting(), neighbouring(), cheapest(), connected(), changing(), cloning(), trees(), locking()} {
+		exporting(), importing(), neighbouring(), cheapest(), connected(), changing(), cloning(), trees(), locking()} {
 		out = append(out, group...)
 	}
 	return out

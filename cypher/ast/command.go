@@ -67,7 +67,8 @@ type (
 		Function     Name     // of LOOKUP: labels or type
 		Argument     Name     // what that is called with
 		Properties   []Property
-		Options      Expr // map or parameter; nil
+		Options      Expr       // map or parameter; nil
+		Filters      []Property // of VECTOR: WITH [n.p]
 	}
 	// DropIndex is DROP INDEX.
 	DropIndex struct {

@@ -20,6 +20,9 @@ func (b *binder) argument(e *ast.Call, i int, t typ, sig signature) {
 	if sig.generic && t.kinds == isList && t.element != nil && t.element.only(isNumber) {
 		t.element = nil
 	}
+	if t.kinds == isUUID && strings.EqualFold(e.Name.Value, "toString") {
+		return
+	}
 	want := sig.takes[i]
 	if b.version == 25 && strings.EqualFold(e.Name.Value, "reverse") {
 		return // which looks when it is called

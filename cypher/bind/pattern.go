@@ -191,7 +191,7 @@ func (b *binder) labels(l ast.LabelExpr, s *scope, place labelPlace) {
 	switch l := l.(type) {
 	case *ast.LabelDynamic:
 		t := b.expr(l.Expr, s, context{})
-		if place == inPattern {
+		if place != inPredicate {
 			b.tokenName(l)
 		}
 		if place != inPredicate && !t.fits(typ{kinds: isString | isList}) {

@@ -27,6 +27,7 @@ type Database struct {
 	ImportDir   string
 	Blocked     []netip.Prefix
 	MemoryLimit int64
+	Export      bool // procedures may write into ImportDir
 	// Over puts a layer over the graph of the statements to come, if it is set.
 	Over  func(exec.Graph) exec.Graph
 	Began func()      // when an inner transaction has begun; may be nil
@@ -102,7 +103,7 @@ func (d *Database) run(ctx context.Context, query string, params *graph.Map) (*R
 	if err != nil {
 		return nil, err
 	}
-	env := cypher.Env{Environment: exec.Environment{Graph: tx, Params: params, Statement: Now, Transaction: Now, DatabaseID: "db", Database: "neo4j", Imports: exec.Imports{Dir: d.ImportDir, Blocked: d.Blocked}, Account: &exec.Account{Limit: d.MemoryLimit}, Disk: d.Disk, Workers: d.Workers}}
+	env := cypher.Env{Environment: exec.Environment{Graph: tx, Params: params, Statement: Now, Transaction: Now, DatabaseID: "db", Database: "neo4j", Imports: exec.Imports{Dir: d.ImportDir, Blocked: d.Blocked, Export: d.Export}, Account: &exec.Account{Limit: d.MemoryLimit}, Disk: d.Disk, Workers: d.Workers}}
 	h := &host{d: d, ctx: ctx, tx: tx}
 	defer func() { h.tx.Close() }()
 	env.Graph, env.Host = h.over(tx), h
@@ -119,7 +120,7 @@ func (d *Database) run(ctx context.Context, query string, params *graph.Map) (*R
 	if err != nil {
 		return r, err
 	}
-	r.Counters, r.Plan = cur.Counters(), cur.Plan()
+	r.Counters, r.Plan, r.Notifications = cur.Counters(), cur.Plan(), cur.Notifications()
 	if r.Plan == nil {
 		r.Plan = cur.Profile()
 	}

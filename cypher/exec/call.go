@@ -177,6 +177,8 @@ func (r *run) making(of ...graph.Value) error {
 			n += int64(len(v.AsString()))
 		case graph.KindList:
 			n += int64(valueBytes * len(v.AsList()))
+		case graph.KindBytes:
+			n += int64(valueBytes * len(v.AsBytes()))
 		}
 	}
 	return r.room(n)

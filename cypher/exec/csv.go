@@ -81,6 +81,8 @@ func (c *compiler) loadCSV(l *ast.LoadCSV) stage {
 // readCSV gives each record after the headers as a list or a map.
 func readCSV(r *run, in io.Reader, comma rune, headers bool, emit func(graph.Value) error) error {
 	records := csv.NewReader(in, comma)
+	records.Strict, records.Backslash = true, !r.env.Imports.StandardQuotes
+	doubts := csvDoubts{run: r, records: records, comma: comma}
 	var names []string
 	for n := int64(1); ; n++ {
 		record, err := nextRecord(records)
@@ -90,6 +92,7 @@ func readCSV(r *run, in io.Reader, comma rune, headers bool, emit func(graph.Val
 		if err != nil {
 			return err
 		}
+		doubts.row(len(record), len(names))
 		if headers && names == nil {
 			names = make([]string, len(record))
 			for i, v := range record {
@@ -97,6 +100,7 @@ func readCSV(r *run, in io.Reader, comma rune, headers bool, emit func(graph.Val
 					names[i] = v.AsString()
 				}
 			}
+			doubts.header(names)
 			continue
 		}
 		row := graph.List(record)
@@ -145,6 +149,9 @@ func openCSV(ctx context.Context, from Imports, address string) (io.ReadCloser, 
 	case "file":
 		if u.Host != "" || u.RawQuery != "" {
 			return nil, fail("file URL may not contain an authority section (i.e. it should be 'file:///') or a query")
+		}
+		if from.NoFiles {
+			return nil, fail("configuration property 'dbms.security.allow_csv_import_from_file_urls' is false")
 		}
 		if from.Dir == "" {
 			return nil, fail("no import folder is set (server.directories.import)")

@@ -1,15 +1,9 @@
 package exec
 
 import (
-	"archive/zip"
-	"bufio"
-	"bytes"
-	"compress/gzip"
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"strings"
 	"unicode/utf8"
 
 	"graticule/graph"
@@ -17,71 +11,23 @@ import (
 	"graticule/status"
 )
 
-// zipMax is how large a ZIP archive may be that does not come from a file.
-const zipMax = 64 << 20
-
-// decompressed gives the text of a resource, whatever way it is packed: GZIP, or
-// the only file of a ZIP archive.
-func decompressed(in io.Reader) (io.Reader, error) {
-	buffered := bufio.NewReader(in)
-	mark, _ := buffered.Peek(4)
-	switch {
-	case bytes.HasPrefix(mark, []byte{0x1f, 0x8b}):
-		return gzip.NewReader(buffered)
-	case bytes.HasPrefix(mark, []byte("PK\x03\x04")):
-		return onlyOfZip(in, buffered)
-	}
-	return buffered, nil
-}
-
-func onlyOfZip(in, buffered io.Reader) (io.Reader, error) {
-	var archive *zip.Reader
-	if file, ok := in.(*os.File); ok {
-		info, err := file.Stat()
-		if err != nil {
-			return nil, err
-		}
-		if archive, err = zip.NewReader(file, info.Size()); err != nil {
-			return nil, err
-		}
-	} else {
-		data, err := io.ReadAll(io.LimitReader(buffered, zipMax+1))
-		if err != nil {
-			return nil, err
-		}
-		if len(data) > zipMax {
-			return nil, fmt.Errorf("the archive is larger than %d bytes", zipMax)
-		}
-		if archive, err = zip.NewReader(bytes.NewReader(data), int64(len(data))); err != nil {
-			return nil, err
-		}
-	}
-	var only *zip.File
-	for _, f := range archive.File {
-		switch {
-		case f.FileInfo().IsDir(), hidden(f.Name):
-		case only != nil:
-			return nil, fmt.Errorf("the archive holds more than one file: %s and %s", only.Name, f.Name)
-		default:
-			only = f
-		}
-	}
-	if only == nil {
-		return nil, errors.New("the archive holds no file")
-	}
-	return only.Open()
-}
-
-// hidden tells that a file in an archive is one that file managers add.
-func hidden(name string) bool {
-	return strings.HasPrefix(name, ".") || strings.Contains(name, "/.") || strings.Contains(name, "__MACOSX")
-}
+// decompressed gives the text of a resource, whatever way it is packed.
+var decompressed = csv.Decompressed
 
 // nextRecord gives the next record, whose empty fields without quotes are null.
 func nextRecord(records *csv.Reader) ([]graph.Value, error) {
 	fields, err := records.Next()
 	var quote *csv.QuoteError
+	var after *csv.AfterQuoteError
 	switch {
+	case errors.As(err, &after):
+		hint := "A quote within quotes must be doubled."
+		if other, n := csv.OtherDelimiter(after.After[:1], 0); n > 0 {
+			hint = fmt.Sprintf("The file may need FIELDTERMINATOR %q.", other)
+		} else if after.Backslash {
+			hint = `The setting db.import.csv.legacy_quote_escaping says whether \" is a quote.`
+		}
+		return nil, status.New(status.ExecutionFailed, "50N00", "The CSV resource cannot be read: %v. %s", after, hint)
 	case errors.Is(err, io.EOF):
 		return nil, err
 	case errors.As(err, &quote):

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"graticule/cypher/ast"
+	"graticule/cypher/fn"
 	"graticule/cypher/plan"
 	"graticule/graph"
 )
@@ -129,8 +130,8 @@ func valuesOf(seeks []seek) eval {
 				return graph.Null, err
 			case s.kind == seekEqual:
 				all = append(all, v)
-			case v.Kind() == graph.KindList:
-				all = append(all, v.AsList()...)
+			case v.Kind() == graph.KindList, v.Kind() == graph.KindBytes:
+				all = append(all, fn.ListOf(v)...)
 			}
 		}
 		return graph.List(all), nil

@@ -502,7 +502,7 @@ func isType(c *fn.Context, v graph.Value, t ast.Type) bool {
 	case "VECTOR":
 		return v.Kind() == graph.KindVector && (t.Dimension == 0 || t.Dimension == int64(len(v.Coordinates()))) && (t.Element == nil || t.Element.Name == v.Coordinate().TypeName())
 	case "LIST":
-		if v.Kind() != graph.KindList {
+		if v = fn.BytesAsList(v); v.Kind() != graph.KindList {
 			return false
 		}
 		if t.Element == nil || isAny(*t.Element) {

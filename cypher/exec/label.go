@@ -2,6 +2,7 @@ package exec
 
 import (
 	"slices"
+	"strings"
 
 	"graticule/cypher/ast"
 	"graticule/cypher/fn"
@@ -93,11 +94,14 @@ func labelNames(r *run, f frame, e eval) ([]string, error) {
 	}
 	out := make([]string, len(vs))
 	for i, x := range vs {
-		if x.Kind() != graph.KindString || x.AsString() == "" {
+		if x.Kind() != graph.KindString {
 			e := status.New(status.TypeError, "", "Expected node label to be a string or list of strings.")
 			return nil, e.With("22G03", status.Because("22N01", "Expected the value %s to be of type STRING NOT NULL or LIST<STRING NOT NULL>, but was of type %v NOT NULL.", fn.ToText(x), x.Kind()))
 		}
-		out[i] = x.AsString()
+		if out[i] = x.AsString(); out[i] == "" || strings.ContainsRune(out[i], 0) {
+			return nil, status.New(status.TokenNameError, "50N42",
+				"'%s' is not a valid token name. Token names cannot be empty or contain any null-bytes.", out[i])
+		}
 	}
 	return out, nil
 }

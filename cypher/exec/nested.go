@@ -2,6 +2,7 @@ package exec
 
 import (
 	"io"
+	"strings"
 
 	"graticule/cypher/fn"
 	"graticule/graph"
@@ -59,10 +60,26 @@ func (c *ProcedureContext) QueryIn(tx InnerTransaction, text string, params *gra
 
 // Open opens a file of the import folder, or an address, as LOAD CSV does.
 func (c *ProcedureContext) Open(address string) (io.ReadCloser, error) {
+	if c.run.env.Imports.NoProcedureFiles && strings.HasPrefix(strings.ToLower(address), "file:") {
+		return nil, status.New(status.ProcedureCallFailed, "50N42", "Import from files is turned off by apoc.import.file.enabled=false.")
+	}
 	return openCSV(c.Context, c.run.env.Imports, address)
 }
 
 func (c *ProcedureContext) nested(env *Environment, g Graph, writes bool, text string, params *graph.Map) (*Rows, error) {
+	return c.stream(env, g, writes, text, params, func(rows *Rows, row []graph.Value) error {
+		rows.Values = append(rows.Values, row)
+		return c.run.grow(frameSize(row, nil))
+	})
+}
+
+// Each is Query that keeps no rows: it gives them to each, with the Rows that name their columns.
+func (c *ProcedureContext) Each(text string, params *graph.Map, each func(*Rows, []graph.Value) error) (*Rows, error) {
+	return c.stream(c.run.env, c.run.graph, c.run.writes && !c.reads, text, params, each)
+}
+
+func (c *ProcedureContext) stream(env *Environment, g Graph, writes bool, text string, params *graph.Map,
+	each func(*Rows, []graph.Value) error) (*Rows, error) {
 	if c.run.depth >= nestedMax {
 		return nil, status.New(status.ProcedureCallFailed, "50N42", "Procedures that run statements are nested deeper than %d.", nestedMax)
 	}
@@ -90,8 +107,7 @@ func (c *ProcedureContext) nested(env *Environment, g Graph, writes bool, text s
 		for i, v := range row {
 			out[i] = reference(v)
 		}
-		rows.Values = append(rows.Values, out)
-		return c.run.grow(frameSize(out, nil))
+		return each(rows, out)
 	})
 	rows.Counters = *res.Counters()
 	return rows, err

@@ -11,6 +11,7 @@ import (
 	"graticule/cypher/fn"
 	"graticule/graph"
 	"graticule/internal/spill"
+	"graticule/status"
 )
 
 // Environment is what a run needs from outside.
@@ -53,6 +54,11 @@ type Imports struct {
 	Blocked []netip.Prefix // networks that http(s) URLs must not reach
 	Denied  []netip.Prefix // networks that this user is denied
 	Refused error          // why this user may load nothing; nil: they may
+
+	StandardQuotes   bool // LOAD CSV does not read \" as a quote
+	NoFiles          bool // nothing reads files
+	NoProcedureFiles bool // procedures read no files
+	Export           bool // procedures may write files into Dir
 }
 
 // Counters are what a statement changed, by Neo4j's names.
@@ -99,6 +105,7 @@ type run struct {
 	env        *Environment
 	context    fn.Context
 	counters   Counters
+	warnings   []status.Notification // about the data that was read
 
 	committed int      // transactions of CALL … IN TRANSACTIONS
 	waiting   *renewed // keeps rows until they are committed

@@ -95,6 +95,9 @@ func dimensionsOf(x graph.Index) int {
 }
 
 func vectorOf(v graph.Value) ([]float32, error) {
+	if v.Kind() == graph.KindVector {
+		v = graph.List(v.Coordinates())
+	}
 	if v.Kind() != graph.KindList {
 		return nil, fn.TypeError("Expected a vector or a list of numbers, got %s", fn.ToText(v))
 	}

@@ -103,7 +103,7 @@ func (c *compiler) selected(p *pattern, part *ast.PathPattern, known map[string]
 		if q, ok := el.(*ast.QuantifiedPath); ok && q.Quantifier.Min < 0 && len(part.Elements) == 1 {
 			// SHORTEST (p = (a)-->(b) WHERE …): the WHERE belongs to the path
 			inner.Where = q.Path.Where
-			if inner.Variable == nil {
+			if q.Path.Variable != nil {
 				inner.Variable = q.Path.Variable
 			}
 			els = append(els, q.Path.Elements...)
@@ -139,6 +139,11 @@ func (c *compiler) selected(p *pattern, part *ast.PathPattern, known map[string]
 	}
 	sel := &selection{groups: part.Selector.Groups || part.Selector.Kind == "ALL SHORTEST", count: constant(graph.Int(1))}
 	sel.inner = c.patternIn([]*ast.PathPattern{&inner}, nil, visible)
+	if part.Variable != nil && part.Variable != inner.Variable { // p = SHORTEST (q = …): two names of one path
+		whole := sel.inner.paths[len(sel.inner.paths)-1]
+		whole.slot = c.pathVariable(part)
+		sel.inner.paths = append(sel.inner.paths, whole)
+	}
 	for s := range sel.inner.ownSlots() {
 		sel.slots = append(sel.slots, s)
 	}

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"graticule/cypher/fn"
 	"graticule/graph"
 )
 
@@ -346,7 +347,7 @@ func (n *patternNode) findIn(s seek) stepBuilder {
 		check := n.check(false)(r, next)
 		return func(f frame) error {
 			v, err := s.value(r, f)
-			if err != nil || v.Kind() != graph.KindList {
+			if v = fn.BytesAsList(v); err != nil || v.Kind() != graph.KindList {
 				return err
 			}
 			labels, ok := r.labels(n.must)
@@ -394,7 +395,7 @@ func (n *patternNode) findID(s seek, element bool) stepBuilder {
 			}
 			values := []graph.Value{v}
 			if s.kind == seekIn {
-				if v.Kind() != graph.KindList {
+				if v = fn.BytesAsList(v); v.Kind() != graph.KindList {
 					return nil
 				}
 				values = v.AsList()

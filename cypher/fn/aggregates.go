@@ -81,6 +81,9 @@ func (s *sum) Add(v graph.Value) error {
 	if s.part {
 		return s.addPart(v)
 	}
+	if s.n > 0 && v.IsNumber() != s.total.IsNumber() {
+		return TypeError("sum() and avg() cannot mix number and duration")
+	}
 	s.n++
 	if v.Kind() != graph.KindDuration {
 		s.addNumber(v)
@@ -97,7 +100,10 @@ func (s *sum) Add(v graph.Value) error {
 		return nil
 	}
 	t, err := sumOf(s.total, v)
-	if err != nil { // an integer overflow goes on as a FLOAT
+	if err != nil && !v.IsNumber() && s.average { // the mean is kept apart
+		return nil
+	}
+	if err != nil && v.IsNumber() { // an integer overflow goes on as a FLOAT
 		t, err = graph.Float(s.total.Number()+v.Number()), nil
 	}
 	s.total = t

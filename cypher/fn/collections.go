@@ -15,10 +15,10 @@ func collections() []Function {
 			if a[0].IsNull() || len(a) == 3 && a[1].IsNull() {
 				return graph.Null, nil
 			}
-			if a[0].Kind() != graph.KindList {
+			if a[0].Kind() != graph.KindList && a[0].Kind() != graph.KindBytes {
 				return graph.Null, invalidFor("coll."+name, a[0], "LIST<ANY>", "Expected %s to be a list", Inspect(a[0]))
 			}
-			return f(c, a[0].AsList(), a[1:])
+			return f(c, ListOf(a[0]), a[1:])
 		}}
 	}
 	extreme := func(sign int) func(*Context, []graph.Value, []graph.Value) (graph.Value, error) {

@@ -14,8 +14,8 @@ const rangeMax = 50_000_000
 // elements gives the elements of a list or the coordinates of a vector.
 func elements(v graph.Value) ([]graph.Value, bool) {
 	switch v.Kind() {
-	case graph.KindList:
-		return v.AsList(), true
+	case graph.KindList, graph.KindBytes:
+		return ListOf(v), true
 	case graph.KindVector:
 		return v.Coordinates(), true
 	}
@@ -32,10 +32,7 @@ func lists() []Function {
 	return []Function{
 		at("head", 0), at("last", -1),
 		{Name: "tail", Min: 1, Max: 1, Eval: func(_ *Context, a []graph.Value) (graph.Value, error) {
-			if a[0].Kind() != graph.KindList {
-				return graph.List([]graph.Value{}), nil
-			}
-			l := a[0].AsList()
+			l := ListOf(a[0])
 			return graph.List(l[min(1, len(l)):]), nil
 		}},
 		{Name: "reverse", Min: 1, Max: 1, Eval: func(c *Context, a []graph.Value) (graph.Value, error) {
@@ -68,6 +65,9 @@ func lists() []Function {
 			return graph.Null, TypeError("Invalid input for function 'reverse()': Expected a string or a list; consider converting the value to a string with toString() or creating a list.")
 		}},
 		{Name: "size", Min: 1, Max: 1, Eval: func(c *Context, a []graph.Value) (graph.Value, error) {
+			if a[0].Kind() == graph.KindBytes {
+				return graph.Int(listLength(a[0])), nil
+			}
 			if l, ok := elements(a[0]); ok {
 				return graph.Int(int64(len(l))), nil
 			}
@@ -78,8 +78,8 @@ func lists() []Function {
 		}},
 		{Name: "isEmpty", Min: 1, Max: 1, Eval: func(_ *Context, a []graph.Value) (graph.Value, error) {
 			switch a[0].Kind() {
-			case graph.KindList:
-				return graph.Bool(len(a[0].AsList()) == 0), nil
+			case graph.KindList, graph.KindBytes:
+				return graph.Bool(listLength(a[0]) == 0), nil
 			case graph.KindString:
 				return graph.Bool(a[0].AsString() == ""), nil
 			case graph.KindMap:

@@ -156,6 +156,8 @@ func round(_ *Context, a []graph.Value) (graph.Value, error) {
 		switch x := math.Floor(f + 0.5); {
 		case a[0].Kind() == graph.KindInt || math.Abs(f) >= 1<<52:
 			return graph.Float(float64(floatToInt(f).AsInt())), nil
+		case x-0.5 > f: // the addition rounded up
+			return graph.Float(x - 1), nil
 		default:
 			return graph.Float(x), nil
 		}

@@ -14,6 +14,7 @@ import (
 
 // Concat is ||: of strings, or of lists.
 func (c *Context) Concat(a, b graph.Value) (graph.Value, error) {
+	a, b = BytesAsList(a), BytesAsList(b)
 	known := func(v graph.Value) bool {
 		return v.IsNull() || v.Kind() == graph.KindString || v.Kind() == graph.KindList
 	}
@@ -107,6 +108,8 @@ func (c *Context) Add(a, b graph.Value) (graph.Value, error) {
 	switch x, y := a.Kind(), b.Kind(); {
 	case x == graph.KindString && y == graph.KindString && len(a.AsString())+len(b.AsString()) > pieceBytes:
 		return graph.String(c.Join([]string{a.AsString(), b.AsString()}, "")), nil
+	case x == graph.KindBytes || y == graph.KindBytes:
+		return c.Add(BytesAsList(a), BytesAsList(b))
 	case x == graph.KindList && y == graph.KindList:
 		return graph.List(c.append(c.clone(a.AsList(), len(b.AsList())), b.AsList())), nil
 	case x == graph.KindList && y != graph.KindNull:
@@ -322,7 +325,7 @@ func Negate(a graph.Value) (graph.Value, error) {
 // ListOf gives the elements of a list, and any other value as the one element of
 // one, as Neo4j takes a value whose type it learns at run time.
 func ListOf(v graph.Value) []graph.Value {
-	if v.Kind() == graph.KindList {
+	if v = BytesAsList(v); v.Kind() == graph.KindList {
 		return v.AsList()
 	}
 	return []graph.Value{v}
@@ -362,18 +365,21 @@ func Index(subject, i graph.Value) (graph.Value, error) {
 		return graph.Null, nil
 	}
 	switch subject.Kind() {
-	case graph.KindList:
+	case graph.KindList, graph.KindBytes:
 		if i.Kind() != graph.KindInt {
 			return graph.Null, notAnIndex(subject, i)
 		}
-		l, n := subject.AsList(), i.AsInt()
+		size, n := listLength(subject), i.AsInt()
 		if n < 0 {
-			n += int64(len(l))
+			n += size
 		}
-		if n < 0 || n >= int64(len(l)) {
+		if n < 0 || n >= size {
 			return graph.Null, nil
 		}
-		return l[n], nil
+		if subject.Kind() == graph.KindBytes {
+			return byteValue(subject.AsBytes()[n]), nil
+		}
+		return subject.AsList()[n], nil
 	case graph.KindMap:
 		if i.Kind() != graph.KindString {
 			e := status.New(status.TypeError, "", "Cannot access a map '%s' by key '%s': Expected %s to be a STRING", Inspect(subject), Inspect(i), Inspect(i)).
@@ -393,10 +399,17 @@ func Slice(subject, from, to graph.Value, openFrom, openTo bool) (graph.Value, e
 	if subject.IsNull() || (from.IsNull() && !openFrom) || (to.IsNull() && !openTo) {
 		return graph.Null, nil
 	}
-	l := ListOf(subject)
-	n := int64(len(l))
+	for _, bound := range []graph.Value{from, to} {
+		if !bound.IsNull() && !bound.IsNumber() {
+			return graph.Null, NotOfType(bound, "INTEGER or FLOAT", "Expected a numeric value but got: %s", Inspect(bound))
+		}
+	}
+	n := listLength(subject)
 	lo, hi := int64(0), n
 	clamp := func(v graph.Value) int64 {
+		if v.Kind() == graph.KindFloat {
+			v = floatToInt(v.AsFloat())
+		}
 		i := v.AsInt()
 		if i < 0 {
 			i += n
@@ -412,7 +425,10 @@ func Slice(subject, from, to graph.Value, openFrom, openTo bool) (graph.Value, e
 	if lo >= hi {
 		return graph.List(nil), nil
 	}
-	return graph.List(l[lo:hi]), nil
+	if subject.Kind() == graph.KindBytes {
+		return BytesAsList(graph.Bytes(subject.AsBytes()[lo:hi])), nil
+	}
+	return graph.List(ListOf(subject)[lo:hi]), nil
 }
 
 // And, Or, Xor and Not are three-valued logic.

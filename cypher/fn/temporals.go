@@ -114,7 +114,7 @@ func patternText(v graph.Value) error {
 
 // now is a clock's time, in the zone that the argument names.
 func now(c *Context, kind graph.Kind, a []graph.Value, t time.Time) (graph.Value, error) {
-	zone, named := c.Zone, c.Zone != time.UTC
+	zone, named := c.Zone, c.namedZone()
 	if len(a) > 0 {
 		if a[0].Kind() != graph.KindString {
 			return graph.Null, badCall("Now", a)
@@ -128,7 +128,7 @@ func now(c *Context, kind graph.Kind, a []graph.Value, t time.Time) (graph.Value
 }
 
 func instant(c *Context, kind graph.Kind, a []graph.Value) (graph.Value, error) {
-	zone, named := c.Zone, c.Zone != time.UTC
+	zone, named := c.Zone, c.namedZone()
 	if len(a) == 0 {
 		return fromTime(kind, c.Statement.In(zone), named), nil
 	}
@@ -172,7 +172,7 @@ func convertible(kind graph.Kind, v graph.Value) error {
 }
 
 func truncate(c *Context, kind graph.Kind, a []graph.Value) (graph.Value, error) {
-	zone, named := c.Zone, c.Zone != time.UTC
+	zone, named := c.Zone, c.namedZone()
 	input, fields := fromTime(kind, c.Statement.In(zone), named), graph.Null
 	if len(a) > 1 {
 		input = a[1]
@@ -297,3 +297,6 @@ func className(v graph.Value) string {
 	}
 	return javaName(v) + "Value"
 }
+
+// namedZone tells whether the default time zone is a region, not an offset.
+func (c *Context) namedZone() bool { return c.Zone != time.UTC && c.Zone.String() != "" }

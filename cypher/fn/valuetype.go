@@ -28,7 +28,7 @@ func typeOf(c *Context, v graph.Value) typed {
 	if v.Kind() == graph.KindVector {
 		return typed{name: fmt.Sprintf("VECTOR<%s NOT NULL>(%d)", v.Coordinate().TypeName(), len(v.Coordinates()))}
 	}
-	if v.Kind() != graph.KindList {
+	if v = BytesAsList(v); v.Kind() != graph.KindList {
 		return typed{name: v.Kind().String()}
 	}
 	t := typed{name: "LIST"}

@@ -265,3 +265,9 @@ func HomeDatabaseNotFound(name string) status.Notification {
 	return notification("Database.HomeDatabaseNotFound", "00N50", title, "The home database provided does not currently exist in the DBMS. This command will not take effect until this database is created. (HOME DATABASE: '"+name+"')",
 		information, "UNRECOGNIZED", "successful completion - home database does not exist. The database `"+name+"` does not exist. Verify that the spelling is correct or create the database for the command to take effect.", status.Position{})
 }
+
+// DoubtfulCSV tells that LOAD CSV has probably not read a file as its author meant it.
+func DoubtfulCSV(text string) status.Notification {
+	return notification("Statement.DoubtfulCsvInput", "01N42", "The CSV input may have been misread.", text,
+		warning, "GENERIC", "unknown warning. "+text, status.Position{})
+}

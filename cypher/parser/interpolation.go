@@ -72,7 +72,7 @@ func closing(text string, open int) int {
 // Its parts have their places in the statement, or that of the string where escapes come
 // before.
 func (p *parser) within(t token, offset int, text string) ast.Expr {
-	tokens, err := lex(text)
+	tokens, err := lexUpTo(text, TextMax)
 	if err != nil {
 		p.fail(p.tokens[p.at-1], "Invalid input '%s'", text)
 	}

@@ -64,11 +64,11 @@ func (p *parser) colonIn(and *ast.LabelAnd) token {
 func (p *parser) symbols(l ast.LabelExpr) bool {
 	switch l := l.(type) {
 	case *ast.LabelAnd:
-		if !l.Colons || strings.Contains(l.At().Text(p.src), "&") {
+		if !l.Colons {
 			return true
 		}
-		for _, o := range l.Operands {
-			if p.symbols(o) {
+		for i, o := range l.Operands { // an & within backticks is part of a name
+			if p.symbols(o) || i > 0 && strings.Contains(p.src[l.Operands[i-1].At().End:o.At().Start], "&") {
 				return true
 			}
 		}

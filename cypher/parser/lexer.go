@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"graticule/cypher/ast"
+	"graticule/status"
 )
 
 type tokenKind uint8
@@ -33,8 +34,12 @@ type token struct {
 var composites = [...]string{"...", "<=", ">=", "<>", "!=", "=~", "+=", "||", "..", "::", "=>"}
 
 // lex makes the tokens of src; the last one is tokEOF.
-func lex(src string) ([]token, error) {
-	l := lexer{src: src, tokens: make([]token, 0, len(src)/4+8)}
+func lex(src string) ([]token, error) { return lexUpTo(src, len(src)) }
+
+// lexUpTo is lex for a text of at most limit bytes, not counting the contents of its string literals.
+func lexUpTo(src string, limit int) ([]token, error) {
+	quoted := 0
+	l := lexer{src: src, tokens: make([]token, 0, min(len(src), TextMax)/4+8)}
 	for {
 		if err := l.skipSpace(); err != nil {
 			return nil, err
@@ -42,8 +47,16 @@ func lex(src string) ([]token, error) {
 		if l.pos >= len(src) {
 			break
 		}
+		start := l.pos
 		if err := l.next(); err != nil {
 			return nil, err
+		}
+		if c := src[start]; c == '"' || c == '\'' {
+			quoted += l.pos - start - 2
+		}
+		if l.pos-quoted > limit {
+			return nil, status.New(status.SyntaxError, "42001",
+				"The statement has %d bytes; the limit is %d outside string literals. Pass data as parameters.", len(src), limit)
 		}
 	}
 	l.add(tokEOF, l.pos, "")

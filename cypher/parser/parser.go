@@ -11,8 +11,10 @@ import (
 
 // Limits of a statement's text.
 const (
-	TextMax  = 1 << 20 // bytes
-	DepthMax = 500     // nested expressions and queries
+	TextMax = 1 << 20 // bytes outside string literals
+
+	wholeTextMax = 16 << 20 // bytes with them
+	DepthMax     = 500      // nested expressions and queries
 )
 
 // Config are the defaults of the envelope.
@@ -25,10 +27,10 @@ type Config struct {
 
 // Parse parses one statement; a trailing semicolon is allowed. The error is a *status.Error.
 func Parse(text string, cfg Config) (*ast.Statement, error) {
-	if len(text) > TextMax {
-		return nil, status.New(status.SyntaxError, "42001", "The statement has %d bytes; the limit is %d. Pass data as parameters.", len(text), TextMax)
+	if len(text) > wholeTextMax {
+		return nil, status.New(status.SyntaxError, "42001", "The statement has %d bytes; the limit is %d. Pass data as parameters.", len(text), wholeTextMax)
 	}
-	tokens, err := lex(text)
+	tokens, err := lexUpTo(text, TextMax)
 	if err != nil {
 		if prefixed25(text) {
 			cfg.Version = 25

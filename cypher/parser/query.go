@@ -146,6 +146,12 @@ func (p *parser) clause() ast.Clause {
 		p.inserting = c.Insert
 		c.Pattern = p.pattern()
 		p.inserting = false
+		for _, part := range c.Pattern.Parts {
+			if sel := part.Selector; sel != nil {
+				p.failAt(part.Span, "UnexpectedSyntax",
+					"Path selectors such as `%s` cannot be used in a CREATE clause, but only in a MATCH clause.", selectorText(sel))
+			}
+		}
 		c.Span = p.from(t.start)
 		return c
 	case "MERGE":

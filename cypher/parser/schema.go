@@ -25,11 +25,12 @@ func (p *parser) createIndex(start int, kind string, replace bool) ast.Command {
 		x.Properties = p.propertyList()
 		p.need("]")
 	default:
-		parens := p.punct("(")
-		x.Properties = p.propertyList()
-		if parens {
-			p.need(")")
-		}
+		x.Properties = p.schemaProperties()
+	}
+	if kind == "VECTOR" && p.version >= 25 && p.word("WITH") {
+		p.need("[")
+		x.Filters = p.propertyList()
+		p.need("]")
 	}
 	x.Options = p.options()
 	x.Span = p.from(start)
@@ -80,18 +81,30 @@ func (p *parser) schemaPattern(kind string) (v ast.Name, labels []string, relati
 	return v, labels, true
 }
 
-func (p *parser) propertyList() []ast.Property {
-	var out []ast.Property
-	for {
-		start := p.peek().start
-		v := p.variable()
-		p.need(".")
-		key := p.name()
-		out = append(out, ast.Property{Span: p.from(start), Subject: &ast.Variable{Span: v.Span, Name: v.Value}, Key: key})
-		if !p.punct(",") {
-			return out
-		}
+// schemaProperties parses one property, or several in parentheses.
+func (p *parser) schemaProperties() []ast.Property {
+	if !p.punct("(") {
+		return []ast.Property{p.schemaProperty()}
 	}
+	out := p.propertyList()
+	p.need(")")
+	return out
+}
+
+func (p *parser) propertyList() []ast.Property {
+	out := []ast.Property{p.schemaProperty()}
+	for p.punct(",") {
+		out = append(out, p.schemaProperty())
+	}
+	return out
+}
+
+func (p *parser) schemaProperty() ast.Property {
+	start := p.peek().start
+	v := p.variable()
+	p.need(".")
+	key := p.name()
+	return ast.Property{Span: p.from(start), Subject: &ast.Variable{Span: v.Span, Name: v.Value}, Key: key}
 }
 
 // oldDrop refuses to drop an index or a constraint by what it is on, as was done
@@ -147,11 +160,7 @@ func (p *parser) createConstraint(start int, replace bool) ast.Command {
 
 // requirement parses what follows REQUIRE.
 func (p *parser) requirement() (properties []ast.Property, kind, of string, typ *ast.Type, options ast.Expr) {
-	parens := p.punct("(")
-	properties = p.propertyList()
-	if parens {
-		p.need(")")
-	}
+	properties = p.schemaProperties()
 	kind, of, typ = p.constraintKind()
 	return properties, kind, of, typ, p.options()
 }

@@ -40,9 +40,10 @@ type Options struct {
 	NarrowNumbers bool   // byte, short, int and float keep their width outside lists too
 	Zone          string // of temporal values without one; "": UTC
 
-	IgnoreExtra bool // fields beyond the header
-	IgnoreEmpty bool // "" is no property
-	SkipHeaders bool // the header may be repeated
+	IgnoreExtra bool  // fields beyond the header
+	IgnoreEmpty bool  // "" is no property
+	SkipHeaders bool  // the header may be repeated
+	SkipRows    int64 // after the header
 
 	Key   func(name string) graph.KeyID
 	Warn  func(text string) // may be nil
@@ -170,7 +171,9 @@ func (g *Group) row(records *csv.Reader, fields [][]byte, add func(*Record) erro
 		}
 		g.warnOnce("header", "a row that equals the header is imported as data (%s)", g.Names.SkipHeaders)
 	}
-	g.rows++
+	if g.rows++; g.rows <= g.SkipRows {
+		return nil
+	}
 	if err := g.checkShape(records, fields); err != nil {
 		return err
 	}
