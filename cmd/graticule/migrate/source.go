@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
@@ -79,6 +80,9 @@ func (s *source) state(ctx context.Context) (st state, err error) {
 	return st, err
 }
 
+// vectorTuning matches options of Neo4j 2026 that tune its own implementation of vector indexes.
+var vectorTuning = regexp.MustCompile("`vector\\.(default_search_expansion_factor|quantization\\.type)`: [^,}]*,")
+
 // schema gives the commands that create the constraints and indexes. Every database here has lookup indexes.
 func (s *source) schema(ctx context.Context) (commands []string, err error) {
 	add := func(row []any) error {
@@ -86,7 +90,7 @@ func (s *source) schema(ctx context.Context) (commands []string, err error) {
 		if !ok {
 			return fmt.Errorf("the source gives no statement that creates %v", row[0])
 		}
-		commands = append(commands, command)
+		commands = append(commands, vectorTuning.ReplaceAllString(command, ""))
 		return nil
 	}
 	err = s.read(ctx, func(tx neo4j.ExplicitTransaction) error {
