@@ -58,6 +58,8 @@ func goldenCommands() []Command {
 			Events: []Event{{Time: 1, Kind: EventServerDown, Database: "placed", Server: "eu1", ServerID: "s1", Message: "m"}},
 		},
 		{PutRoles: []*Role{{Name: "bi", Pinned: true}}, PutUsers: []*User{{Name: "d", ID: "u4", Pinned: true}}},
+		{Allocation: &Allocation{Primaries: 3, Initial: true}},
+		{Register: &Server{ID: "s7", Name: "edge", SystemSecondary: true}},
 	}
 }
 

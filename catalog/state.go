@@ -38,6 +38,8 @@ const recentMax = 64
 type Allocation struct {
 	Primaries   int `json:"primaries"`
 	Secondaries int `json:"secondaries"`
+	// Initial numbers come from the settings. They add no secondaries to an explicit topology.
+	Initial bool `json:"initial,omitzero" level:"2"`
 }
 
 // Alias is another name of a database.
@@ -83,6 +85,9 @@ type Server struct {
 	Denied  []string `json:"denied,omitempty"`
 	Named   bool     `json:"named,omitempty"`  // Name was given by RENAME SERVER, not by its configuration
 	Chosen  bool     `json:"chosen,omitempty"` // Mode, Tags, Allowed and Denied were given by a command
+
+	// SystemSecondary keeps the server from being chosen as a voter of the system database.
+	SystemSecondary bool `json:"systemSecondary,omitzero" level:"2"`
 }
 
 // Database is one database and where its copies stand.

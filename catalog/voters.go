@@ -30,7 +30,9 @@ func (s *State) systemVoters(bootstrap int, eligible func(*Server) bool) int {
 	return max(n-1+n%2, bootstrap)
 }
 
-func (srv *Server) mayVote() bool { return srv.State == "Enabled" && srv.Mode != "SECONDARY" }
+func (srv *Server) mayVote() bool {
+	return srv.State == "Enabled" && srv.Mode != "SECONDARY" && !srv.SystemSecondary
+}
 
 // SystemRepair plans the next change of the system database's voters; nil when there is none. A replacement takes
 // two calls: the first adds a voter, which brings the group over its limit, and the second removes one.

@@ -125,7 +125,7 @@ func (t *lockTable) acquire(ctx context.Context, tx *Tx, kind, id uint64, timeou
 	case <-late:
 		err = ErrLockTimeout
 	case <-ctx.Done():
-		err = context.Cause(ctx)
+		err = LockWaitEnded(ctx)
 	}
 	ended(err)
 	t.mu.Lock()

@@ -1,6 +1,7 @@
 package graphstore
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"strings"
@@ -203,4 +204,14 @@ func schemaFailure(e *SchemaError) *status.Error {
 		return status.New("Neo.DatabaseError.Schema.ConstraintDropFailed", "50N42", "Unable to drop constraint `%s`: No such constraint %s.", e.Name, e.Name)
 	}
 	return status.New("Neo.DatabaseError.Schema.IndexDropFailed", "50N42", "Unable to drop index called `%s`. There is no such index.", e.Name)
+}
+
+// LockWaitEnded gives the error of a transaction whose context ended while it waited for another writer. Neo4j has a
+// code of its own for a timeout there.
+func LockWaitEnded(ctx context.Context) error {
+	err := context.Cause(ctx)
+	if e := status.As(err); e != nil && (e.Code == status.TransactionTimedOut || e.Code == status.TransactionTimedOutClient) {
+		return status.Ended(status.LockClientStopped, "The transaction timed out while it waited for a lock.")
+	}
+	return err
 }

@@ -2,6 +2,7 @@ package node
 
 import (
 	"crypto/tls"
+	"crypto/x509"
 	"fmt"
 	"log/slog"
 	"os"
@@ -17,8 +18,10 @@ const certificateLook = 10 * time.Second
 // certificate is a certificate in files that may be replaced while the server runs,
 // as tools do that renew them.
 type certificate struct {
-	files TLSFiles
-	log   *slog.Logger
+	files   TLSFiles
+	log     *slog.Logger
+	policy  TLSPolicy
+	clients *x509.CertPool
 
 	mu      sync.Mutex
 	pair    *tls.Certificate
@@ -50,7 +53,10 @@ func (c *certificate) config() *tls.Config {
 	if c == nil {
 		return nil
 	}
-	return &tls.Config{GetCertificate: c.current, MinVersion: tls.VersionTLS12}
+	return &tls.Config{
+		GetCertificate: c.current, MinVersion: max(c.policy.MinVersion, tls.VersionTLS12), MaxVersion: c.policy.MaxVersion,
+		CipherSuites: c.policy.Ciphers, ClientAuth: c.policy.ClientAuth, ClientCAs: c.clients,
+	}
 }
 
 // read takes what the files hold. After an error the last certificate stays.

@@ -110,6 +110,18 @@ type Config struct {
 	AllowedOrigin      string         // whose pages may read what HTTP answers; "": any when there are logins, else none
 	BlockedNets        []netip.Prefix // networks that LOAD CSV does not fetch from
 
+	// DefaultTopologyForAll has a cluster adopt DefaultPrimaries and DefaultSecondaries for every database that is
+	// created without a topology, unless it has such numbers already.
+	DefaultTopologyForAll bool
+	SystemSecondary       bool // the server is not chosen as a voter of the system database
+
+	NoBolt, NoHTTP          bool // the port is not opened
+	BoltPolicy, HTTPSPolicy TLSPolicy
+	StrictTransport         string // the Strict-Transport-Security header of HTTPS
+	ReadOnly                ReadOnlyDatabases
+	Files                   FileAccess
+	TimeZone                *time.Location // of temporal values that name none; nil means UTC
+
 	QueryLog QueryLog
 
 	// SlowTraceThreshold is the duration from which an unsampled transaction keeps a trace; 0 means 500 ms.

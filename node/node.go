@@ -83,6 +83,9 @@ func New(cfg Config) (*Node, error) {
 	if n.httpsTLS, err = openCertificate(cfg.HTTPSTLS, n.local.Log); err != nil {
 		return nil, err
 	}
+	if err := errors.Join(n.boltTLS.restrict(cfg.BoltPolicy), n.httpsTLS.restrict(cfg.HTTPSPolicy)); err != nil {
+		return nil, err
+	}
 	n.live.Store(&n.cfg)
 	n.limitMemory()
 	n.sessions.Init()
@@ -260,7 +263,7 @@ func (n *Node) openGossip(group *errgroup.Group, work context.Context) (func(), 
 	state, _ := n.local.Catalog.State()
 	n.local.Members, err = region.New(region.Config{
 		Self: region.Member{ID: n.local.ID, Name: n.local.Name(), Region: n.cfg.Region, Zone: n.cfg.Zone, Cluster: n.cfg.Cluster.Advertised, Bolt: n.cfg.Bolt.Advertised,
-			HTTP: n.cfg.HTTP.Advertised, Tags: n.cfg.Tags, Version: local.Version, Mode: n.cfg.ModeConstraint, Formed: local.Short(state.Cluster),
+			HTTP: n.cfg.HTTP.Advertised, Tags: n.cfg.Tags, Version: local.Version, Mode: n.cfg.systemMode(), Formed: local.Short(state.Cluster),
 			FormatLevel: int(system.OfferedLevel(n.cfg.MaxFormatLevel, state))},
 		Network: n.local.Network, Seeds: n.cfg.Seeds, Snapshot: n.local.Path("gossip"), Logger: n.local.Log,
 	})
@@ -277,6 +280,9 @@ func (n *Node) openGossip(group *errgroup.Group, work context.Context) (func(), 
 // tryBolt finds out at the start whether another program has the Bolt port, which
 // this server takes last.
 func (n *Node) tryBolt() (func(), error) {
+	if n.cfg.NoBolt {
+		return nil, nil
+	}
 	l, err := net.Listen("tcp", n.cfg.Bolt.Listen)
 	if err != nil {
 		return nil, err
@@ -285,6 +291,9 @@ func (n *Node) tryBolt() (func(), error) {
 }
 
 func (n *Node) openBolt(group *errgroup.Group) (func(), error) {
+	if n.cfg.NoBolt {
+		return n.http.Query.Close, nil
+	}
 	l, err := net.Listen("tcp", n.cfg.Bolt.Listen)
 	if err != nil {
 		return nil, err
@@ -313,6 +322,9 @@ func (n *Node) openBolt(group *errgroup.Group) (func(), error) {
 }
 
 func (n *Node) openHTTP(group *errgroup.Group) (func(), error) {
+	if n.cfg.NoHTTP {
+		return nil, nil
+	}
 	return n.serveHTTP(group, n.cfg.HTTP.Listen, nil, n.http.Handler())
 }
 
@@ -321,7 +333,7 @@ func (n *Node) openHTTPS(group *errgroup.Group) (func(), error) {
 	if n.httpsTLS == nil {
 		return nil, nil
 	}
-	return n.serveHTTP(group, n.cfg.HTTPS.Listen, n.httpsTLS.config(), n.http.Handler())
+	return n.serveHTTP(group, n.cfg.HTTPS.Listen, n.httpsTLS.config(), withStrictTransport(n.cfg.StrictTransport, n.http.Handler()))
 }
 
 // openMetrics opens the port for those who collect numbers, where one is wanted.

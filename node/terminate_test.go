@@ -121,6 +121,9 @@ func (c *cluster) ends(t *testing.T, d neo4j.DriverWithContext, query, way strin
 		ended, want = s.began.Add(access.Timeout), "Neo.ClientError.Transaction.TransactionTimedOutClientConfiguration"
 	}
 	err := <-s.outcome
+	if way == byTimeout && query == everyWay["lock"] && !strings.Contains(fmt.Sprint(err), want) { // it had begun to wait
+		want = "Neo.ClientError.Transaction.LockClientStopped"
+	}
 	if want != "" && (err == nil || !strings.Contains(err.Error(), want)) {
 		t.Errorf("it ended with %v, want %s", err, want)
 	}

@@ -34,6 +34,7 @@ func (n *Node) wire() {
 		Resources: &n.local,
 		Peers:     &n.peers,
 		Config: system.Config{
+			SystemSecondary:     cfg.SystemSecondary,
 			AllowedDatabases:    cfg.AllowedDatabases,
 			AutoEnable:          cfg.AutoEnable,
 			BoltAdvertised:      cfg.Bolt.Advertised,
@@ -83,6 +84,7 @@ func (n *Node) wire() {
 		Replicas:    &n.replicas,
 		GracePeriod: func() time.Duration { return n.now().SelfHealingGracePeriod },
 		Config: controller.Config{
+			Allocation:         cfg.initialAllocation(),
 			DefaultDatabase:    cfg.DefaultDatabase,
 			DefaultPrimaries:   cfg.DefaultPrimaries,
 			DefaultSecondaries: cfg.DefaultSecondaries,
@@ -99,6 +101,7 @@ func (n *Node) wire() {
 		Replicas:     &n.replicas,
 		ShowSettings: n.showSettings,
 		Config: admin.Config{
+			ReadOnly:          n.readOnly,
 			LoginsPasswordMin: cfg.Logins.PasswordMin,
 		},
 	}
@@ -110,8 +113,9 @@ func (n *Node) wire() {
 		Replicas:  &n.replicas,
 		Admin:     &n.admin,
 		Config: session.Config{
-			BlockedNets:     cfg.BlockedNets,
-			ImportDir:       cfg.ImportDir,
+			Imports:         cfg.imports(),
+			ReadOnly:        n.readOnly,
+			TimeZone:        cfg.TimeZone,
 			NoAuth:          cfg.NoAuth,
 			ParallelWorkers: cfg.ParallelWorkers,
 			Region:          cfg.Region,
@@ -148,12 +152,13 @@ func (n *Node) wire() {
 			NoAuth:    cfg.NoAuth,
 		},
 		Config: httpapi.Config{
-			BoltAdvertised: cfg.Bolt.Advertised,
-			HTTPAdvertised: cfg.HTTP.Advertised,
-			HostsAllowed:   cfg.hostsAllowed,
-			NoAuth:         cfg.NoAuth,
-			OpenStatus:     cfg.OpenStatus,
-			OriginAllowed:  cfg.originAllowed,
+			HTTPSAdvertised: cfg.HTTPS.Advertised,
+			BoltAdvertised:  cfg.Bolt.Advertised,
+			HTTPAdvertised:  cfg.HTTP.Advertised,
+			HostsAllowed:    cfg.hostsAllowed,
+			NoAuth:          cfg.NoAuth,
+			OpenStatus:      cfg.OpenStatus,
+			OriginAllowed:   cfg.originAllowed,
 		},
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"strings"
 
 	"graticule/internal/durable"
+	"graticule/internal/pemfiles"
 )
 
 // Identity is what a server proves itself with and what it trusts in others.
@@ -71,7 +72,7 @@ func LoadIdentity(certFile, keyFile, caFile string) (Identity, error) {
 	if err != nil {
 		return Identity{}, fmt.Errorf("read the cluster certificate: %w", err)
 	}
-	ca, err := os.ReadFile(caFile)
+	ca, err := pemfiles.Read(caFile)
 	if err != nil {
 		return Identity{}, fmt.Errorf("read the cluster's authority: %w", err)
 	}

@@ -66,6 +66,8 @@ var foreignGroups = []foreignGroup{
 		server.metrics.*=false metrics.*=false server.metrics.enabled=true`},
 	{slog.LevelWarn, "Limit transactions with dbms.memory.transaction.total.max and db.transaction.timeout.", `
 		*.transaction.concurrent.maximum=0 db.memory.transaction.total.max=0|0B`},
+	{slog.LevelWarn, "Use ALTER DATABASE … SET DEFAULT LANGUAGE CYPHER 25.", `
+		db.query.default_language=CYPHER_5`},
 	{slog.LevelWarn, "Choose the analyzer in the OPTIONS of each index.", `
 		db.index.fulltext.default_analyzer=standard-no-stop-words`},
 	{slog.LevelWarn, "Everything is stored in server.directories.data; relative paths start at the working directory.", `

@@ -76,7 +76,7 @@ func inspect(s Sources) (*inspection, error) {
 	if err := blockNetworks(&in.cfg, privateNetworks); err != nil { // unset is not empty
 		return in, err
 	}
-	in.cfg.QueryLog.Parameters = true
+	in.cfg.QueryLog.Parameters, in.cfg.DefaultTopologyForAll = true, true
 	var bad []string
 	for _, name := range slices.Sorted(maps.Keys(in.from)) {
 		if err := in.read(s, name, kinds[name]); err != nil {
@@ -89,11 +89,13 @@ func inspect(s Sources) (*inspection, error) {
 	if err := policies(&in.cfg, in.given); err != nil {
 		return in, err
 	}
+	in.policyFiles()
 	in.discoveryPort()
 	defaultHosts(&in.cfg, in.given)
 	in.raftHost()
 	for i, f := range in.findings {
-		if f.class == unknownName && in.on(strictValidation) {
+		// Variables in capitals are no settings: Kubernetes adds NEO4J_SERVICE_HOST for a service of that name.
+		if f.class == unknownName && in.on(strictValidation) && f.origin != strings.ToUpper(f.origin) {
 			in.findings[i].level = slog.LevelError
 			in.findings[i].text += " (an error with " + strictValidation + ")"
 		}

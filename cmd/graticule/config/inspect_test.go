@@ -172,3 +172,17 @@ func TestCheckCommand(t *testing.T) {
 		}
 	}
 }
+
+// The names are those of SHOW SETTINGS at Neo4j Community 5.26.
+func TestEveryNeo4jSettingHasAClass(t *testing.T) {
+	names, err := os.ReadFile("testdata/neo4j-5.26-settings.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name := range strings.FieldsSeq(string(names)) {
+		_, known := lookup(settings(), assignment{name: name})
+		if group, _ := foreignGroupOf(assignment{name: name}); !known && group == nil {
+			t.Errorf("%s is neither a setting nor in foreignGroups", name)
+		}
+	}
+}

@@ -5,10 +5,12 @@ import (
 	"maps"
 	"net/netip"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"graticule/graph/temporal"
 	"graticule/node"
 )
 
@@ -42,13 +44,17 @@ const (
 
 // settings lists every setting by its Neo4j name where Neo4j has one.
 func settings() []setting {
+	return slices.Concat(generalSettings(), restrictionSettings(), policySettings())
+}
+
+func generalSettings() []setting {
 	return append([]setting{
 		{"server.name", "", "Name of this server in SHOW SERVERS.", text(func(c *node.Config) *string { return &c.Name })},
 		{"server.directories.data", "data", "Folder of this server's data.", text(func(c *node.Config) *string { return &c.DataDir })},
 		{"server.directories.import", "", "The only folder that LOAD CSV reads files from; unset turns file URLs off.", text(func(c *node.Config) *string { return &c.ImportDir })},
 		{"internal.dbms.cypher_ip_blocklist", privateNetworks, "Comma-separated networks that LOAD CSV must not fetch from; at first every private one. Empty blocks none.", kind{valid: "A comma-separated list of networks such as `10.0.0.0/8`.", read: blockNetworks}},
-		{"server.default_listen_address", "localhost", "Interface the doors listen on unless they name one.", kind{valid: aHost}},
-		{"server.default_advertised_address", "localhost", "Host name that clients and servers are told unless a door names one.", kind{valid: aHost}},
+		{"server.default_listen_address", "localhost", "Interface of listen addresses that name none.", kind{valid: aHost}},
+		{"server.default_advertised_address", "localhost", "Host of advertised addresses that name none.", kind{valid: aHost}},
 		{"server.bolt.listen_address", ":7687", "Where Bolt listens (TCP and WebSocket).", text(func(c *node.Config) *string { return &c.Bolt.Listen })},
 		{"server.bolt.advertised_address", ":7687", "Bolt address told to drivers.", text(func(c *node.Config) *string { return &c.Bolt.Advertised })},
 		{"server.http.listen_address", ":7474", "Where HTTP listens.", text(func(c *node.Config) *string { return &c.HTTP.Listen })},
@@ -61,13 +67,13 @@ func settings() []setting {
 		{"server.cluster.advertised_address", ":6000", "Cluster address told to other servers.", text(func(c *node.Config) *string { return &c.Cluster.Advertised })},
 		{"server.cluster.secret", "", "Shared secret of the cluster; its certificates are derived from it.", text(func(c *node.Config) *string { return &c.Secret })},
 		{"server.cluster.accepted_secret", "", "A second secret that other servers may hold, while the secret is rotated.", text(func(c *node.Config) *string { return &c.AcceptedSecret })},
-		{"server.cluster.system_database_mode", "PRIMARY", "Accepted for compatibility; the founding servers hold the system primaries.", kind{valid: aText, read: ignore}},
+		{"server.cluster.system_database_mode", "PRIMARY", "SECONDARY keeps this server from being chosen as a voter of the system database.", kind{valid: "One of [PRIMARY, SECONDARY].", read: systemMode}},
 		{"dbms.cluster.self_healing.grace_period", "5m",
 			"How long a server may be unreachable before its replicas are replaced; 0 or off disables self-healing.",
 			kind{valid: aDuration + ", or off", read: gracePeriod}.whileRunning()},
 		{"server.cluster.max_format_level", "0", "Keeps the cluster at or below this format level, so that an upgrade can be rolled back; 0 means no limit.", integer(func(c *node.Config) *int { return &c.MaxFormatLevel })},
 		{discoveryListen, ":5000", "Replaces server.cluster.listen_address when dbms.cluster.discovery.endpoints names discovery ports.", kind{valid: aText}},
-		{discoveryAdvertised, ":5000", "Replaces server.cluster.advertised_address in the same case.", kind{valid: aText}},
+		{discoveryAdvertised, ":5000", "Replaces server.cluster.advertised_address when dbms.cluster.discovery.endpoints names discovery ports.", kind{valid: aText}},
 		{raftAdvertised, "", "Its host is advertised for a cluster port that listens on all interfaces, unless another setting names one.", kind{valid: aText}},
 		{strictValidation, "false", "Whether an unknown setting stops a first start.", kind{valid: aBoolean}},
 		{"server.region", "", "Region this server stands in.", text(func(c *node.Config) *string { return &c.Region })},
@@ -76,29 +82,31 @@ func settings() []setting {
 		{"initial.server.mode_constraint", "NONE", "NONE, PRIMARY or SECONDARY: which copies the server may hold.", upper(func(c *node.Config) *string { return &c.ModeConstraint })},
 		{"initial.server.allowed_databases", "", "Comma-separated databases that the server may hold; empty: any.", list(func(c *node.Config) *[]string { return &c.AllowedDatabases })},
 		{"initial.server.denied_databases", "", "Comma-separated databases that the server must not hold.", list(func(c *node.Config) *[]string { return &c.DeniedDatabases })},
-		{"initial.dbms.default_primaries_count", "1", "Primaries of the default database.", integer(func(c *node.Config) *int { return &c.DefaultPrimaries })},
-		{"initial.dbms.default_secondaries_count", "0", "Secondaries of the default database.", integer(func(c *node.Config) *int { return &c.DefaultSecondaries })},
+		{"initial.dbms.default_primaries_count", "1", "Primaries of the default database and, in a cluster, of databases created without TOPOLOGY.", integer(func(c *node.Config) *int { return &c.DefaultPrimaries })},
+		{"initial.dbms.default_secondaries_count", "0", "Secondaries of the default database and, in a cluster, of databases created without TOPOLOGY.", integer(func(c *node.Config) *int { return &c.DefaultSecondaries })},
 		{"initial.dbms.default_database", "neo4j", "Name of the default database.", text(func(c *node.Config) *string { return &c.DefaultDatabase })},
 		{"initial.dbms.automatically_enable_free_servers", "false", "Enable servers that join the cluster without ENABLE SERVER.", boolean(func(c *node.Config) *bool { return &c.AutoEnable })},
 		{"dbms.cluster.endpoints", "", "Comma-separated cluster addresses of servers to find the cluster by.", list(func(c *node.Config) *[]string { return &c.Seeds })},
 		{"dbms.cluster.discovery.resolver_type", "LIST", "How endpoints are found: LIST or DNS, which are the same, for a name stands for all its addresses.", kind{valid: "One of [LIST, DNS].", read: resolver}},
-		{"dbms.cluster.minimum_initial_system_primaries_count", "3", "Servers that must see each other before they found a cluster.", integer(func(c *node.Config) *int { return &c.FoundingPrimaries })},
+		{"dbms.cluster.minimum_initial_system_primaries_count", "3", "Servers that must see each other to bootstrap a cluster.", integer(func(c *node.Config) *int { return &c.FoundingPrimaries })},
 		{"dbms.cluster.raft.leader_transfer.balancing_strategy", "EQUAL_BALANCING", "EQUAL_BALANCING moves the leader of a database to where its writes have the shortest way; NO_BALANCING leaves it where it is.", kind{valid: "One of [EQUAL_BALANCING, NO_BALANCING].", read: balancing}.whileRunning()},
 		{leaderTag, "", "Tag of the servers that should lead databases; " + leaderTag + ".<database> is for one alone.", tagFor("").whileRunning()},
 		{"dbms.security.auth_enabled", "true", "Whether clients must log in.", negated(func(c *node.Config) *bool { return &c.NoAuth })},
 		{"dbms.security.auth_max_failed_attempts", "3", "Wrong passwords in a row that lock a user out of this server for a while; 0 means any number.", atLeast(0, func(c *node.Config) *int { return &c.Logins.FailuresMax })},
-		{"dbms.security.auth_lock_time", "5s", "For how long then, also with the right password.", kind{valid: aDuration, read: lockTime}},
+		{"dbms.security.auth_lock_time", "5s", "How long a locked-out user is refused, even with the right password.", kind{valid: aDuration, read: lockTime}},
 		{"dbms.security.auth_minimum_password_length", "8", "Characters that a new password has at least.", atLeast(1, func(c *node.Config) *int { return &c.Logins.PasswordMin })},
 		{"dbms.security.cluster_status_auth_enabled", "true", "Whether /db/{name}/cluster/… over HTTP asks for a login.", negated(func(c *node.Config) *bool { return &c.OpenStatus })},
 		{"server.metrics.prometheus.enabled", "false", "Whether /metrics is served without a login, on a port of its own.", boolean(func(c *node.Config) *bool { return &c.OpenMetrics })},
-		{"server.metrics.prometheus.endpoint", "localhost:2004", "Where it is served then.", text(func(c *node.Config) *string { return &c.MetricsListen })},
+		{"server.metrics.prometheus.endpoint", "localhost:2004", "Address of that metrics port.", text(func(c *node.Config) *string { return &c.MetricsListen })},
+		{"db.temporal.timezone", "Z", "Time zone of temporal values that name none; the same on every server.", kind{valid: "An offset or a zone name.", read: timeZone}},
+		{"db.import.csv.legacy_quote_escaping", "true", "Whether LOAD CSV reads a quote after a backslash as part of the field.", negated(func(c *node.Config) *bool { return &c.Files.StandardQuotes })},
 		{"db.transaction.timeout", "0s", "Longest a transaction may run; 0 means no limit.", duration(func(c *node.Config) *time.Duration { return &c.TransactionTimeout }).whileRunning()},
 		{"db.transaction.bookmark_ready_timeout", "30s", "Longest a transaction waits for its bookmarks.", duration(func(c *node.Config) *time.Duration { return &c.BookmarkTimeout }).whileRunning()},
 		{"db.lock.acquisition.timeout", "0s", "Longest a writer waits for another; 0 means as long as it may run.", duration(func(c *node.Config) *time.Duration { return &c.LockTimeout }).whileRunning()},
 		{"server.tracing.slow_threshold", "500ms", "Transactions that take this long keep a trace even if they were not sampled.", duration(func(c *node.Config) *time.Duration { return &c.SlowTraceThreshold })},
 		{"db.logs.query.enabled", "OFF", "INFO logs the statements of clients when they end, VERBOSE also when they begin, OFF none.", kind{valid: "One of [OFF, INFO, VERBOSE].", read: queryLog}.whileRunning()},
-		{"db.logs.query.threshold", "0s", "Only those that took as long are logged.", duration(func(c *node.Config) *time.Duration { return &c.QueryLog.Threshold }).whileRunning()},
-		{"db.logs.query.parameter_logging_enabled", "true", "Whether they are logged with their parameters.", boolean(func(c *node.Config) *bool { return &c.QueryLog.Parameters }).whileRunning()},
+		{"db.logs.query.threshold", "0s", "Shortest duration of a logged statement.", duration(func(c *node.Config) *time.Duration { return &c.QueryLog.Threshold }).whileRunning()},
+		{"db.logs.query.parameter_logging_enabled", "true", "Whether logged statements include their parameters.", boolean(func(c *node.Config) *bool { return &c.QueryLog.Parameters }).whileRunning()},
 		{"db.memory.transaction.max", "0", "Most memory one transaction may use; 0 means no limit.", size(func(c *node.Config) *int64 { return &c.Memory.Transaction }).whileRunning()},
 		{"dbms.memory.transaction.total.max", "0", "Most memory all transactions may use together; 0 means a share of the machine.", size(func(c *node.Config) *int64 { return &c.Memory.Total })},
 		{"server.memory.heap.max_size", "0", "Memory besides the page cache. Transactions may use 70 % of it together when dbms.memory.transaction.total.max is not set; 0 means a share of the machine.", size(func(c *node.Config) *int64 { return &c.Memory.Heap })},
@@ -118,13 +126,13 @@ func settings() []setting {
 		{"server.bolt.tls.private_key", "", "PEM key for Bolt.", text(func(c *node.Config) *string { return &c.BoltTLS.Key })},
 		{"server.https.enabled", "false", "Whether HTTPS is served, with the certificate of its SSL policy.", kind{valid: aBoolean}},
 		{"dbms.ssl.policy.bolt.enabled", "false", "Whether Bolt has the certificate of this policy.", kind{valid: aBoolean}},
-		{"dbms.ssl.policy.bolt.base_directory", "certificates/bolt", "Folder of the files below.", kind{valid: aPath}},
+		{"dbms.ssl.policy.bolt.base_directory", "certificates/bolt", "Folder of the policy's files.", kind{valid: aPath}},
 		{"dbms.ssl.policy.bolt.public_certificate", "public.crt", "PEM certificate.", kind{valid: aPath}},
-		{"dbms.ssl.policy.bolt.private_key", "private.key", "Its PEM key, not encrypted.", kind{valid: aPath}},
-		{"dbms.ssl.policy.https.enabled", "false", "Accepted for compatibility; server.https.enabled decides.", kind{valid: aBoolean, read: ignore}},
-		{"dbms.ssl.policy.https.base_directory", "certificates/https", "Folder of the files below.", kind{valid: aPath}},
+		{"dbms.ssl.policy.bolt.private_key", "private.key", "PEM key, not encrypted.", kind{valid: aPath}},
+		{"dbms.ssl.policy.https.enabled", "false", "An explicit false is an error together with server.https.enabled.", kind{valid: aBoolean}},
+		{"dbms.ssl.policy.https.base_directory", "certificates/https", "Folder of the policy's files.", kind{valid: aPath}},
 		{"dbms.ssl.policy.https.public_certificate", "public.crt", "PEM certificate.", kind{valid: aPath}},
-		{"dbms.ssl.policy.https.private_key", "private.key", "Its PEM key, not encrypted.", kind{valid: aPath}},
+		{"dbms.ssl.policy.https.private_key", "private.key", "PEM key, not encrypted.", kind{valid: aPath}},
 		{"server.cluster.tls.certificate", "", "PEM certificate for the cluster port, instead of one derived from the secret.", text(func(c *node.Config) *string { return &c.Identity.Certificate })},
 		{"server.cluster.tls.private_key", "", "PEM key for the cluster port.", text(func(c *node.Config) *string { return &c.Identity.Key })},
 		{"server.cluster.tls.ca", "", "PEM authority that signs every server's cluster certificate.", text(func(c *node.Config) *string { return &c.Identity.CA })},
@@ -352,7 +360,19 @@ func queryLog(c *node.Config, v string) error {
 	return fmt.Errorf("%q: want OFF, INFO or VERBOSE", v)
 }
 
-func ignore(*node.Config, string) error { return nil }
+func systemMode(c *node.Config, v string) error {
+	if c.SystemSecondary = strings.EqualFold(v, "SECONDARY"); !c.SystemSecondary && !strings.EqualFold(v, "PRIMARY") {
+		return fmt.Errorf("%q: want PRIMARY or SECONDARY", v)
+	}
+	return nil
+}
+
+func timeZone(c *node.Config, v string) (err error) {
+	if c.TimeZone, _, err = temporal.Zone(v); err != nil {
+		return fmt.Errorf("%q is not a time zone such as +01:00 or Europe/Paris", v)
+	}
+	return nil
+}
 
 func resolver(_ *node.Config, v string) error {
 	if !strings.EqualFold(v, "LIST") && !strings.EqualFold(v, "DNS") {

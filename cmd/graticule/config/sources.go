@@ -42,7 +42,7 @@ func (s Sources) assignments() (all []assignment, err error) {
 		key, value, _ := strings.Cut(kv, "=")
 		prefix, name, _ := strings.Cut(key, "_")
 		name, indirect := strings.CutSuffix(name, "_FILE")
-		if prefix != "NEO4J" && prefix != "GRATICULE" || containerOnly["NEO4J_"+name] {
+		if prefix != "NEO4J" && prefix != "GRATICULE" || name == "" || containerOnly["NEO4J_"+name] {
 			continue
 		}
 		a := assignment{strings.NewReplacer("__", "_", "_", ".").Replace(name), value, key, true, indirect}

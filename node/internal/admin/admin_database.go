@@ -61,6 +61,9 @@ func (a *administration) createDatabase(cmd *ast.CreateDatabase) (outcome, error
 	if err != nil {
 		return outcome{}, err
 	}
+	if a.state.Allocation.Initial && (cmd.Topology != nil || len(policy.AllowedRegions) > 0) {
+		s = 0
+	}
 	if p, s, err = a.policyTopology(cmd.Topology, policy, p, s); err != nil {
 		return outcome{}, err
 	}

@@ -64,5 +64,6 @@ type Replicas interface {
 
 // Config holds the settings that are fixed at startup; node.Config documents them.
 type Config struct {
+	ReadOnly          func(database string) bool
 	LoginsPasswordMin int
 }

@@ -139,7 +139,7 @@ func (c *commander) copies(state *catalog.State, d *catalog.Database, st map[str
 			role = graph.String("unknown")
 		}
 		access, kind := "read-write", "standard"
-		if d.ReadOnly {
+		if d.ReadOnly || h == c.n.ID && c.n.Config.ReadOnly(d.Name) {
 			access = "read-only"
 		}
 		if d.ID == local.SystemGroup {

@@ -50,6 +50,7 @@ type Replicas interface {
 
 // Config holds the settings that are fixed at startup; node.Config documents them.
 type Config struct {
+	Allocation         *catalog.Allocation
 	DefaultDatabase    string
 	DefaultPrimaries   int
 	DefaultSecondaries int

@@ -11,6 +11,7 @@ import (
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
 	"graticule/node/internal/system"
+	"graticule/replication"
 )
 
 // firstRoles are the built-in roles, with which a cluster begins.
@@ -93,6 +94,8 @@ func (n *Controller) Run(ctx context.Context) {
 			}
 		case s.Cluster == "":
 			err = n.System.Change(ctx, catalog.Command{Found: &catalog.Found{Cluster: local.NewUUID(), Default: n.Config.DefaultDatabase}})
+		case n.Config.Allocation != nil && s.Allocation.Primaries == 0 && s.Level() >= replication.Level2:
+			err = n.System.Change(ctx, catalog.Command{Allocation: n.Config.Allocation})
 		case s.Roles == nil:
 			err = n.System.Change(ctx, catalog.Command{SetupRoles: firstRoles()})
 		case len(s.Users) == 0:

@@ -22,6 +22,9 @@ func (n *Server) serveDiscovery(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	host := "http://" + n.Config.HTTPAdvertised
+	if r.TLS != nil { // the plain port may be closed
+		host = "https://" + n.Config.HTTPSAdvertised
+	}
 	writeJSON(w, map[string]string{
 		"bolt_routing": "neo4j://" + n.Config.BoltAdvertised, "bolt_direct": "bolt://" + n.Config.BoltAdvertised, "query": host + "/db/{databaseName}/query/v2", "transaction": host + "/db/{databaseName}/tx", "dbms/cluster": host + "/dbms/cluster",
 		"db/cluster": host + "/db/{databaseName}/cluster", "neo4j_version": local.Neo4jVersion, "neo4j_edition": "enterprise",

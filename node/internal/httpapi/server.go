@@ -59,10 +59,11 @@ type Replicas interface {
 
 // Config holds the settings that are fixed at startup; node.Config documents them.
 type Config struct {
-	BoltAdvertised string
-	HTTPAdvertised string
-	HostsAllowed   func() []string
-	NoAuth         bool
-	OpenStatus     bool
-	OriginAllowed  func() string
+	HTTPSAdvertised string
+	BoltAdvertised  string
+	HTTPAdvertised  string
+	HostsAllowed    func() []string
+	NoAuth          bool
+	OpenStatus      bool
+	OriginAllowed   func() string
 }

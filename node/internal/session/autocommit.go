@@ -3,21 +3,15 @@ package session
 import (
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"graticule/bolt"
 	"graticule/catalog"
 	"graticule/cypher"
-	"graticule/cypher/exec"
 	"graticule/graph"
 	"graticule/graphstore"
-	"graticule/status"
 	"graticule/telemetry"
 )
-
-// bufferedRows is how many rows of an update are held back until it is committed.
-const bufferedRows = 100_000
 
 // Run runs one auto-commit statement. One that reads streams; of one that writes
 // update.go tells.
@@ -114,22 +108,6 @@ func (t *tx) carryOut(p *cypher.Prepared, params *graph.Map) (*bufferedResult, *
 	return r, cur, nil
 }
 
-// buffer carries a statement out and keeps its rows.
-func (t *tx) buffer(cur *cypher.Cursor) (*bufferedResult, error) {
-	r := &bufferedResult{memory: exec.Account{Pool: t.memory.Pool, Limit: t.memory.Limit}}
-	_, err := cur.Fetch(-1, func(row []graph.Value) error {
-		if len(r.rows) >= bufferedRows {
-			return status.New(status.MemoryPoolOutOfMemory, "51N74", "An auto-commit update returned more than %d rows; use an explicit transaction to stream them.", bufferedRows)
-		}
-		if err := r.memory.Take(exec.SizeOf(row)); err != nil {
-			return err
-		}
-		r.rows = append(r.rows, slices.Clone(row))
-		return nil
-	})
-	return r, err
-}
-
 // autoResult streams an auto-commit read.
 type autoResult struct {
 	t      *tx
@@ -203,34 +181,6 @@ func (r *batchResult) Discard(ctx context.Context) error {
 	}
 	_, err := r.Fetch(ctx, -1, func([]graph.Value) error { return nil })
 	return err
-}
-
-// bufferedResult is the outcome of an update.
-type bufferedResult struct {
-	rows    [][]graph.Value
-	summary bolt.Summary
-	memory  exec.Account // of the rows
-}
-
-// drop gives the rows up.
-func (r *bufferedResult) drop() {
-	r.rows = nil
-	r.memory.Close()
-}
-
-// Fetch hands at most limit rows on (limit < 0: all) and tells whether there are more.
-func (r *bufferedResult) Fetch(limit int64, emit func([]graph.Value) error) (bool, error) {
-	for n := int64(0); (limit < 0 || n < limit) && len(r.rows) > 0; n++ {
-		row := r.rows[0]
-		r.rows = r.rows[1:]
-		if err := emit(row); err != nil {
-			return false, err
-		}
-	}
-	if len(r.rows) == 0 {
-		r.drop()
-	}
-	return len(r.rows) > 0, nil
 }
 
 // likelyDatabase finds the database of a session before it is known whether the

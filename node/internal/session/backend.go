@@ -56,6 +56,8 @@ type session struct {
 	lastSpan telemetry.Span // root of its latest transaction, for the query log
 	proxied  bool           // it serves the client of another server
 	origin   *proxy.Request // what that server asked for
+
+	oneReply bool // its result goes to another server in one message
 }
 
 // Logon checks the credentials.
@@ -340,13 +342,19 @@ func (t *tx) execute(p *cypher.Prepared, params *graph.Map, now time.Time) (*cyp
 	if t.def.ReadOnly && p.Writes() && !p.Explain() {
 		return nil, status.New("Neo.ClientError.General.WriteOnReadOnlyAccessDatabase", "42N18", "Database '%s' is read only: it was altered to SET ACCESS READ ONLY.", t.def.Name)
 	}
+	if p.Writes() && !p.Explain() && t.n.Config.ReadOnly(t.def.Name) {
+		return nil, status.New("Neo.ClientError.General.WriteOnReadOnlyAccessDatabase", "42N18",
+			"Database '%s' is read only on this server: see server.databases.default_to_read_only and read_only.", t.def.Name)
+	}
 	if err := t.mayRun(p); err != nil {
 		return nil, err
 	}
 	text, shown := withoutPassword(p, params)
 	t.current.Store(&statement{id: t.n.queries.Add(1), text: text, params: shown, began: time.Now()})
+	imports := t.n.Config.Imports
+	imports.Refused, imports.Denied = t.grants.MayLoad(), t.grants.Set.DeniedNetworks()
 	env := cypher.Env{
-		Environment: exec.Environment{Params: params, Statement: now.UTC(), Transaction: t.began.UTC(), DatabaseID: t.def.ID, Database: t.def.Name, Server: t, Host: (*host)(t), Imports: exec.Imports{Refused: t.grants.MayLoad(), Denied: t.grants.Set.DeniedNetworks(), Dir: t.n.Config.ImportDir, Blocked: t.n.Config.BlockedNets}, Account: &t.memory, Disk: &t.n.Disk, Workers: &t.n.workers},
+		Environment: exec.Environment{Params: params, Statement: now.UTC(), Transaction: t.began.UTC(), DatabaseID: t.def.ID, Database: t.def.Name, Server: t, Host: (*host)(t), Imports: imports, Zone: t.n.Config.TimeZone, Account: &t.memory, Disk: &t.n.Disk, Workers: &t.n.workers},
 		Commands:    t.n.Admin.Commands(t), ReadOnly: t.cfg.Read, Named: t.named,
 	}
 	if t.store != nil {

@@ -2,7 +2,6 @@ package session
 
 import (
 	"context"
-	"net/netip"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -96,8 +95,9 @@ type Admin interface {
 
 // Config holds the settings that are fixed at startup; node.Config documents them.
 type Config struct {
-	BlockedNets     []netip.Prefix
-	ImportDir       string
+	Imports         exec.Imports
+	ReadOnly        func(database string) bool
+	TimeZone        *time.Location
 	NoAuth          bool
 	ParallelWorkers int
 	Region          string

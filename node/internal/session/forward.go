@@ -116,7 +116,7 @@ func (n *Manager) RunFor(ctx context.Context, req peer.Request) (any, error) {
 		cfg.Metadata = graph.NewMap(1)
 		cfg.Metadata.Put(tokenKey, graph.String(token))
 	}
-	s := &session{n: n}
+	s := &session{n: n, oneReply: true}
 	if len(statement) == 4 && statement[3].Kind() == graph.KindString && statement[3].AsString() != "" {
 		state, _ := n.Catalog.State()
 		if s.user = state.Users[statement[3].AsString()]; s.user == nil { // this server's catalog is behind, or the user is gone
@@ -138,7 +138,7 @@ func (n *Manager) RunFor(ctx context.Context, req peer.Request) (any, error) {
 		err = u.advance(-1)
 	}
 	switch {
-	case retryable(err), errors.Is(err, commit.ErrNotLeader), errors.Is(err, failure.ErrNoLeader):
+	case retryable(err), errors.Is(err, errLargeReply), errors.Is(err, commit.ErrNotLeader), errors.Is(err, failure.ErrNoLeader):
 		return Forwarded{Conflict: true}, nil
 	case err != nil:
 		return Forwarded{Failure: failure.Of(err)}, nil

@@ -80,7 +80,7 @@ func (l *lane) run(j *job) (*bufferedResult, error) {
 	l.mu.Unlock()
 	if j.left {
 		j.turn.End(nil)
-		return nil, context.Cause(j.t.ctx)
+		return nil, graphstore.LockWaitEnded(j.t.ctx)
 	}
 	<-j.done
 	return j.result, j.err

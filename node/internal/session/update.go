@@ -73,11 +73,11 @@ func (u *update) advance(limit int64) error {
 	if err == nil && u.result == nil {
 		err = u.carryOut()
 	}
-	if err == nil && u.shown == nil && limit >= 0 && int64(len(u.result.rows)) > limit {
+	if err == nil && u.shown == nil && limit >= 0 && u.result.left() > limit {
 		err = u.protect()
 	}
 	if err == nil {
-		if limit >= 0 && int64(len(u.result.rows)) > limit {
+		if limit >= 0 && u.result.left() > limit {
 			if u.shown == nil {
 				u.shown = t.history.begin(u.prepared, u.params)
 			}
@@ -103,8 +103,8 @@ func (u *update) commit() (err error) {
 	if u.shown == nil {
 		err = t.commitStore()
 	} else {
-		for _, row := range u.result.rows {
-			t.history.show(u.shown, row)
+		if err := u.result.peek(func(row []graph.Value) { t.history.show(u.shown, row) }); err != nil {
+			return err
 		}
 		u.shown.closed, u.shown.seen.end, u.shown.seen.counters = true, true, *t.open.Counters()
 		err = t.commitAgain()
@@ -178,7 +178,7 @@ func (u *update) over(err error) {
 	if u.t.open != nil {
 		rows = u.t.open.Sent()
 	} else if u.result != nil { // it was run again, in the lane
-		rows = int64(len(u.result.rows))
+		rows = u.result.left()
 	}
 	u.t.ran(u.prepared, u.t.began, rows)
 	u.t.end()

@@ -38,6 +38,7 @@ type Peers interface {
 
 // Config holds the settings that are fixed at startup; node.Config documents them.
 type Config struct {
+	SystemSecondary     bool
 	AllowedDatabases    []string
 	AutoEnable          bool
 	BoltAdvertised      string

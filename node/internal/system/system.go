@@ -17,6 +17,7 @@ import (
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
 	"graticule/region"
+	"graticule/replication"
 	"graticule/replication/consensus"
 	"graticule/replication/stream"
 	"graticule/transport"
@@ -239,6 +240,7 @@ func (n *Database) announce(ctx context.Context) {
 			if level := int(OfferedLevel(n.Config.MaxFormatLevel, s)); level > n.Members.Topology().Self().FormatLevel {
 				_ = n.Members.Update(func(m *region.Member) { m.FormatLevel = level }) // the cluster is past the limit
 			}
+			self.SystemSecondary = n.Config.SystemSecondary && s.Level() >= replication.Level2
 			err := n.Change(ctx, catalog.Command{Register: &self})
 			if errors.Is(err, catalog.ErrServerDropped) {
 				n.Dropped.Store(true)
