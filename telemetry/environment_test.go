@@ -64,9 +64,11 @@ func TestExportedSpansNameRegionAndStatement(t *testing.T) {
 	tel := open(t, "OTEL_TRACES_EXPORTER", "console", "OTEL_SEMCONV_STABILITY_OPT_IN", "http,database")
 	os.Stdout = stdout
 
-	_, span := tel.Root(t.Context(), "bolt.run", "")
-	span.Text(KeySummary, "CREATE Order")
-	span.End(nil)
+	for _, name := range []string{"bolt.run", "http.run"} {
+		_, span := tel.Root(t.Context(), name, "")
+		span.Text(KeySummary, "CREATE Order")
+		span.End(nil)
+	}
 	tel.Retain("unsampled", "", time.Now(), true).End(os.ErrClosed)
 	if err := errors.Join(tel.Close(t.Context()), out.Close()); err != nil {
 		t.Fatal(err)
@@ -76,7 +78,8 @@ func TestExportedSpansNameRegionAndStatement(t *testing.T) {
 		t.Fatal(err)
 	}
 	for part, want := range map[string]bool{
-		`"Name":"CREATE Order"`: true, "graticule-north": true, "telemetry.sdk.language": true, "unsampled": false,
+		`"Name":"CREATE Order"`: true, `"Name":"HTTP CREATE Order"`: true,
+		"graticule-north": true, "telemetry.sdk.language": true, "unsampled": false,
 	} {
 		if strings.Contains(string(text), part) != want {
 			t.Errorf("contains %s: want %v in %s", part, want, text)

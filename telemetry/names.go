@@ -2,6 +2,8 @@ package telemetry
 
 import (
 	"context"
+	"slices"
+	"strings"
 
 	sdktrace "go.opentelemetry.io/otel/sdk/trace"
 )
@@ -16,19 +18,36 @@ const (
 	KeyUser        = "user.name"
 )
 
-// summaryNames exports root spans under their statement's summary, as the database semantic conventions ask.
-type summaryNames struct{ sdktrace.SpanExporter }
+// naming decides what root spans are called outside the server. Queries in trace stores select by name, so by default
+// it is bolt.run or bolt.transaction for every protocol. The database semantic conventions are opt-in.
+type naming struct {
+	sdktrace.SpanExporter
+	byStatement bool
+}
 
 // ExportSpans renames and sends spans.
-func (e summaryNames) ExportSpans(ctx context.Context, spans []sdktrace.ReadOnlySpan) error {
-	out := make([]sdktrace.ReadOnlySpan, len(spans))
+func (e naming) ExportSpans(ctx context.Context, spans []sdktrace.ReadOnlySpan) error {
+	out := slices.Clone(spans)
 	for i, s := range spans {
-		out[i] = s
-		if summary := valueOf(s, KeySummary).AsString(); summary != "" {
-			out[i] = renamed{s, summary}
+		if isRoot(s) {
+			out[i] = renamed{s, e.nameOf(s)}
 		}
 	}
 	return e.SpanExporter.ExportSpans(ctx, out)
+}
+
+func (e naming) nameOf(root sdktrace.ReadOnlySpan) string {
+	operation, overHTTP := strings.CutPrefix(root.Name(), "http.")
+	summary := valueOf(root, KeySummary).AsString()
+	switch {
+	case !e.byStatement && overHTTP:
+		return "bolt." + operation
+	case !e.byStatement || summary == "":
+		return root.Name()
+	case overHTTP:
+		return "HTTP " + summary
+	}
+	return summary
 }
 
 type renamed struct {

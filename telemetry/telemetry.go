@@ -72,9 +72,7 @@ func New(ctx context.Context, cfg Config) (*Telemetry, error) {
 	options := []sdktrace.TracerProviderOption{sdktrace.WithResource(res), sdktrace.WithSampler(sdktrace.AlwaysSample()), sdktrace.WithSpanProcessor(t.buffer)}
 	t.local = sdktrace.NewTracerProvider(options...).Tracer("graticule")
 	for _, exporter := range exporters {
-		if e.namesSpansByStatement() {
-			exporter = summaryNames{exporter}
-		}
+		exporter = naming{exporter, e.namesSpansByStatement()}
 		options = append(options, sdktrace.WithBatcher(&reporting{SpanExporter: exporter, log: cfg.Logger}))
 	}
 	t.provider = sdktrace.NewTracerProvider(options...)

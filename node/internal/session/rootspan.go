@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"net"
+	"strings"
 	"time"
 
 	"graticule/bolt"
@@ -106,6 +107,8 @@ func (r *rootSpan) End(err error) {
 func (r *rootSpan) describe(span telemetry.Span) {
 	s := r.client
 	span.Text("db.system.name", "graticule")
+	protocol, _, _ := strings.Cut(r.name, ".")
+	span.Text("network.protocol.name", protocol)
 	database := accountedTo(r.statement, r.database)
 	if d := s.likelyDatabase(database); d != nil { // also if the transaction failed before it began
 		span.Text(telemetry.KeyDatabase, d.Name)
