@@ -356,8 +356,9 @@ func (p *planner) relFacts(x *Rel) relFacts {
 		conditions = min(conditions, u.Rows/max(1, f.size))
 	}
 	if x.Variable {
+		onward := [2]float64{p.onward(from, x.Direction, x.Types, f.size), p.onward(to, x.Direction.Reverse(), x.Types, f.size)}
 		for side := range f.fan {
-			f.fan[side] = max(leastFan, walks(steps[side], x.Min, x.Max)*conditions)
+			f.fan[side] = max(leastFan, walks(steps[side], onward[side], x.Min, x.Max)*conditions)
 		}
 		f.each = [2]float64{min(1, to.count/p.total), min(1, from.count/p.total)}
 		f.factor = math.Sqrt(f.fan[0]*f.fan[1]) / p.total
@@ -382,8 +383,20 @@ func (p *planner) touched(degree float64, n *nodeFacts, size float64) float64 {
 	return min(1, max(degree*n.count, leastFan)/max(1, size))
 }
 
-// walks gives the number of paths of min to max steps from a node.
-func walks(degree float64, least, most int64) float64 {
+// onward gives the degree of the nodes that a walk from n comes to. It is that of n only as far as they have its label:
+// a class may have hundreds of members, but these have none. size is the number of all such relationships.
+func (p *planner) onward(n *nodeFacts, dir graph.Direction, types []string, size float64) float64 {
+	degree := p.stats.Degree(n.label, dir, types)
+	if n.label == "" || dir == graph.Both { // then the degrees do not tell where a relationship leads
+		return degree
+	}
+	alike := p.touched(p.stats.Degree(n.label, dir.Reverse(), types), n, size)
+	others := max(0, size-degree*n.count) / max(1, p.total-n.count)
+	return min(degree, max(1, alike*degree+(1-alike)*others))
+}
+
+// walks gives the number of paths of min to max steps from a node of a degree, through nodes of the degree onward.
+func walks(degree, onward float64, least, most int64) float64 {
 	if most < 0 || most > deepest {
 		most = deepest
 	}
@@ -392,7 +405,7 @@ func walks(degree float64, least, most int64) float64 {
 		if i >= least {
 			sum += step
 		}
-		step *= degree
+		step, degree = step*degree, onward
 	}
 	return sum
 }
