@@ -17,10 +17,10 @@ import (
 // tangle has few nodes and many relationships, so that self-loops, parallel and opposite ones abound.
 type tangle struct {
 	*cyphertest.Database
-	t *testing.T
+	t testing.TB
 }
 
-func newTangle(t *testing.T, nodes, rels int) tangle {
+func newTangle(t testing.TB, nodes, rels int) tangle {
 	db, err := cyphertest.New(nil)
 	if err != nil {
 		t.Fatal(err)
@@ -133,5 +133,46 @@ func TestDisjunctionsOverSeveralNodesStartAtEach(t *testing.T) {
 	}
 	if split < 30 {
 		t.Errorf("only %d patterns were split", split)
+	}
+}
+
+func TestNodesMatchedOnTheirOwnMakeNoProduct(t *testing.T) {
+	m := newTangle(t, 60, 200)
+	for _, query := range []string{
+		"MATCH (a:A) MATCH (b:N) MATCH (a)-[r:X]->(b) RETURN a.k, r.w, b.k",
+		"MATCH (a:A) WHERE a.v > 1 MATCH (b {v: a.v}) MATCH (a)--()--(b) WHERE b.k > 3 MATCH (b)--(c) RETURN a.k, count(c)",
+	} {
+		m.same(query, strings.ReplaceAll(query, " MATCH", " WITH * MATCH"))
+	}
+	if m.plans("MATCH (a:A) MATCH (b:N) MATCH (a)-[r:X]->(b) RETURN a, r, b", "Expand(Into)") {
+		t.Error("all pairs of nodes are tried")
+	}
+}
+
+func classTree(t testing.TB) tangle {
+	m := newTangle(t, 1, 0)
+	m.answer(`UNWIND range(0, 70) AS i CREATE (c:Class {name: 'c' + i}) WITH collect(c) AS all
+		CALL (all) { UNWIND range(1, 70) AS i WITH all[i] AS c, all[i / 4] AS parent CREATE (c)-[:SUBCLASS]->(parent) }
+		UNWIND range(1, 16000) AS i WITH i, all[i % 71] AS c CREATE (:Tag {name: 't' + i})-[:TYPE]->(c)`)
+	return m
+}
+
+func TestAWalkDownATreeStartsAtTheClass(t *testing.T) {
+	const query = "MATCH (t:Tag)-[:TYPE|SUBCLASS*0..]->(c:Class) WHERE t.name = $n OR c.name = $n RETURN t"
+	if !classTree(t).plans(query, "Union") {
+		t.Error("the walks from all tags are tried")
+	}
+}
+
+// BenchmarkTagsOfAClass is the opening of LDBC's interactive query 12, with the disjunction split and hidden.
+func BenchmarkTagsOfAClass(b *testing.B) {
+	m := classTree(b)
+	for name, where := range map[string]string{"split": "", "hidden": "coalesce"} {
+		b.Run(name, func(b *testing.B) {
+			for b.Loop() {
+				m.result("MATCH (t:Tag)-[:TYPE|SUBCLASS*0..]->(c:Class) WHERE " + where +
+					"(t.name = 'c9' OR c.name = 'c9') RETURN collect(t.name)")
+			}
+		})
 	}
 }

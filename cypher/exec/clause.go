@@ -120,6 +120,7 @@ func (c *compiler) project(ch *chain, p *projection, cl ast.Node, lazy bool) {
 
 // clauses compiles the clauses of one single query.
 func (c *compiler) clauses(q *ast.SingleQuery) *chain {
+	q = c.joinMatches(q)
 	ch := &chain{}
 	wrote := false
 	var found matched
