@@ -1,0 +1,35 @@
+"""Measures commit latency with and without a job on a secondary, in alternating rounds.
+
+Give it the leader of a cluster whose secondary has a core of its own (taskset).
+"""
+
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import numpy as np
+from workload import EDGES, Server, arguments, size
+
+
+def main() -> None:
+    args = arguments(__doc__).parse_args()
+    server = Server(args.graticule, args.password)
+    users, count = size(args.scale)
+    server.run("CALL gds.graph.drop('g', false)")
+    server.run(EDGES + " RETURN gds.graph.project('g', s, t)", first=0, last=count - 1, users=users)
+    idle, busy = [], []
+    with ThreadPoolExecutor(1) as pool:
+        for _ in range(args.runs):
+            began = time.monotonic()
+            job = pool.submit(server.run, "CALL gds.betweenness.stats('g', {samplingSize: 100})")
+            while not job.done():
+                busy.append(server.time("CREATE (:Ping)")[0])
+            job.result()
+            until = 2 * time.monotonic() - began
+            while time.monotonic() < until:
+                idle.append(server.time("CREATE (:Ping)")[0])
+    for name, times in (("without a job", idle), ("with a job", busy)):
+        print(f"{name:14} {len(times)} commits, p50 {np.median(times):.2f} ms, p99 {np.percentile(times, 99):.2f} ms")
+
+
+if __name__ == "__main__":
+    main()
