@@ -161,11 +161,13 @@ func (n *Set) placeLeaders(ctx context.Context) {
 // has it.
 func (n *Set) tagged(voters []string, tag string) string {
 	t := n.Members.Topology()
-	if slices.Contains(t.Self().Tags, tag) {
+	state, _ := n.Catalog.State() // unlike gossip, it has the tags of ALTER SERVER
+	has := func(id string) bool { return state.Servers[id] != nil && slices.Contains(state.Servers[id].Tags, tag) }
+	if has(n.ID) {
 		return ""
 	}
 	for _, m := range t.Alive() {
-		if slices.Contains(voters, m.ID) && slices.Contains(m.Tags, tag) {
+		if slices.Contains(voters, m.ID) && has(m.ID) {
 			return m.ID
 		}
 	}
