@@ -112,7 +112,7 @@ func Command() *cobra.Command {
 	f.StringVar(&o.file, "templates", "", "file of query templates, each ended by ';' at the end of a line, which take the place of mgbench's; $id and $to are users")
 	f.StringVar(&o.client, "client", "raw", "of reads and writes: raw, which costs little and the same for every server, or driver")
 	f.IntVar(&o.rounds, "rounds", 5, "of reads and writes, the order of the servers alternating; the median counts")
-	f.DurationVar(&o.warm, "warm", 30*time.Second, "longest warm-up of reads and writes, which ends when the rate has settled")
+	f.DurationVar(&o.warm, "warm", 30*time.Second, "warm-up of the rival for reads, writes and templates; the server's own ends once its rate is steady")
 	f.StringSliceVar(&o.pids, "pid", nil, "processes of the server, when it is on this machine: reads and writes then tell its processor time a request")
 	f.StringSliceVar(&o.rivalPIDs, "compare-pid", nil, "processes of the rival")
 	f.BoolVar(&o.json, "json", false, "one JSON object a line")

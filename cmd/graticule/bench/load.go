@@ -212,7 +212,12 @@ func (o *options) sideBySide(ctx context.Context, targets []*target, l *load) ([
 			return nil, fmt.Errorf("connect to %s: %w", t.name, err)
 		}
 		defer w.dismiss(ctx)
-		if err := w.warmUp(ctx, o.warm); err != nil {
+		if i == 0 {
+			err = w.warmUp(ctx, o.warm)
+		} else { // a JVM's rate plateaus long before its compiler has finished
+			_, err = w.work(ctx, o.warm)
+		}
+		if err != nil {
 			return nil, fmt.Errorf("at %s: %w", t.name, err)
 		}
 		crews[i] = w

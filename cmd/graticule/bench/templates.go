@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -37,12 +38,25 @@ func templates(ctx context.Context, o *options, targets []*target) ([][]Result, 
 	one := *o
 	one.clients = 1
 	ratios := 0.0
+	// Writes are warmed up only when the first one is due, since they make the graphs differ.
+	cold := map[bool][]*load{}
+	for _, tpl := range list {
+		writes := updateClause.MatchString(tpl.Query)
+		cold[writes] = append(cold[writes], templateLoad(tpl, network))
+	}
 	for _, tpl := range list {
 		l := templateLoad(tpl, network)
 		differ, err := compareRows(ctx, targets, l)
 		if err != nil {
 			return nil, err
 		}
+		writes := updateClause.MatchString(tpl.Query)
+		for _, rival := range targets[1:] {
+			if err := one.warmTemplates(ctx, rival, cold[writes]); err != nil {
+				return nil, err
+			}
+		}
+		delete(cold, writes)
 		times := make([][]time.Duration, len(targets))
 		for k, t := range targets {
 			w, err := one.hire(ctx, t, l)
@@ -185,4 +199,22 @@ func plain(v any) string {
 		return fmt.Sprintf("%.9g", f)
 	}
 	return fmt.Sprint(v)
+}
+
+var updateClause = regexp.MustCompile(`(?i)\b(CREATE|INSERT|MERGE|SET|REMOVE|DELETE)\b`)
+
+// warmTemplates runs each load for an equal share of the warm-up.
+func (o *options) warmTemplates(ctx context.Context, t *target, loads []*load) error {
+	for _, l := range loads {
+		w, err := o.hire(ctx, t, l)
+		if err != nil {
+			return err
+		}
+		_, err = w.work(ctx, o.warm/time.Duration(len(loads)))
+		w.dismiss(ctx)
+		if err != nil {
+			return fmt.Errorf("warm up %s at %s: %w", l.name, t.name, err)
+		}
+	}
+	return nil
 }
