@@ -22,4 +22,23 @@
 // A Run belongs to one goroutine at a time. The package starts goroutines for the
 // batches of CALL … IN CONCURRENT TRANSACTIONS and for workers, each with a run of
 // its own, and for coroutines, which run while their reader waits.
+//
+// # Files
+//
+//	Interface          compile.go run.go graph.go constant.go calls.go profile.go
+//	Query structure    compose.go clause.go scope.go subquery.go transactions.go unwind.go
+//	Expressions        expression.go call.go comparison.go in.go list.go label.go factor.go within.go functionaccess.go
+//	Pattern planning   pattern.go query.go statistics.go order.go build.go steps.go disjunction.go
+//	Scans and seeks    access.go indexes.go seeks.go either.go ordered.go search.go
+//	Expansions, joins  expand.go intersect.go join.go hashjoin.go rescan.go
+//	Paths              quantified.go every.go reach.go shortest.go selector.go automaton.go
+//	Counting matches   countstore.go countplan.go countpaths.go
+//	Projection         project.go sinks.go sort.go distinct.go group.go fold.go
+//	Updates            create.go write.go delete.go mergecheck.go refusal.go
+//	Eager barriers     eagerness.go matched.go written.go mergeeager.go settle.go
+//	Vectorization      chunk.go vector.go arithmetic.go callvector.go seekchunks.go chunksinks.go
+//	Memory, spilling   memory.go keep.go overflow.go kept.go putoff.go
+//	Concurrency        parallel.go groupmerge.go coroutine.go
+//	Procedures         procedure.go declare.go nested.go
+//	Files and URLs     csv.go csvreader.go csvdoubts.go fetch.go exportfile.go
 package exec
