@@ -7,9 +7,10 @@ import json
 import re
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
 from clients import checked_load, connect, rows, write_and_read
 from hosts import GATEWAY, Host
-from processes import background, eventually, run
+from processes import ROOT, background, eventually, run
 from workspace import Workspace
 
 POLL = "systemctl start graticule-update.service 2>&1"
@@ -42,8 +43,10 @@ class Fleet(contextlib.ExitStack):
             return list(pool.map(action, self.hosts.values()))
 
     def converge(self):
-        """Fires all update timers at once, again and again."""
-        self.on_all(lambda host: eventually(lambda: host.shell(f"{POLL}; {SETTLED}; echo done"), 300))
+        """Fires all update timers at once, so that they race for the lock, then in turn until all have settled."""
+        self.on_all(lambda host: host.shell(f"{POLL} || true"))
+        retry = f"{SETTLED} || {POLL} || true; {SETTLED} || echo unsettled"
+        eventually(lambda: "unsettled" not in "".join(host.shell(retry) for host in self.hosts.values()), 600)
 
     def pids(self):
         return self.on_all(lambda host: host.shell("cat /run/graticule.service.pid"))
@@ -60,45 +63,58 @@ def next_version(package):
     return data[:4] + b"\1\0\0\0" + data[8:]
 
 
-def test_aws(network, package, tmp_path):
+@pytest.fixture(scope="module")
+def aws(network, package, tmp_path_factory):
+    """The AWS example without its secondaries, applied against moto and destroyed afterwards."""
+    tmp_path = tmp_path_factory.mktemp("aws")
+    with network.hosts_file.open("a") as hosts:
+        print(GATEWAY, "123456789012.moto.test", file=hosts)  # S3 Control prefixes the account
     tf = Workspace("terraform", tmp_path, "examples/aws")
-    tf.env = {"AWS_ENDPOINT_URL": f"http://{GATEWAY}:5000"}
+    tf.env = {"AWS_ENDPOINT_URL": f"http://{GATEWAY}:5000", "AWS_ENDPOINT_URL_S3_CONTROL": "http://moto.test:5000"}
     tf.edit('region = "eu-west-1"', 'region = "eu-west-1"\ns3_use_path_style = true')
     tf.edit('survive = "region"', 'survive = "region"\nforce_destroy = true')
     tf.edit(", secondaries = 1", "")
     tf.set(package=str(package))
-    with background(tmp_path / "moto.log", "moto_server", "-H", GATEWAY, "-p", 5000):
+    with background(tmp_path / "moto.log", "python", ROOT / "deploy/test/aws_emulator.py", "-H", GATEWAY, "-p", 5000):
         eventually(lambda: run("ss", "-Hltn", "sport = 5000"))
         tf("apply")
-        outputs, ca = tf.outputs(), tmp_path / "ca.crt"
-        ca.write_text(outputs["ca_certificate"])
-        endpoints, password = outputs["endpoints"], outputs["admin_password"]
-
-        with Fleet(network, tmp_path, "graph.example.internal", tf.env) as fleet:
-            for name, instance in tf.instances("aws_instance").items():
-                fleet.boot(name, instance["user_data"])
-            fleet.converge()
-            for uri in [endpoints["global"], endpoints["analytics"], *endpoints["regional"].values()]:
-                with connect(uri, password, ca=ca) as driver:
-                    write_and_read(driver)
-
-            backups = fleet.on_all(lambda host: host.shell("systemctl start graticule-backup.service"))
-            assert sum("/backups/neo4j-" in out and "/backups/system-" in out for out in backups) == 1
-
-            (tmp_path / package.name).write_bytes(next_version(package))
-            tf.set(package=str(tmp_path / package.name))
-            assert set(re.findall(r"# module.cluster.(\w+)\S+ (?:will|must) be", tf("apply"))) == {"aws_s3_object"}
-            with connect(endpoints["global"], password, ca=ca) as driver, checked_load(driver):
-                fleet.converge()
-            fleet.assert_restarted_one_at_a_time()
-
-        tf.edit("regions = {", 'regions = {\nap-northeast-1 = { cidr = "10.4.0.0/20" }')
-        plan = tf.plan()
-        assert set(plan.values()) == {"create", "update"}
-        assert [action for address, action in plan.items() if ".aws_instance." in address] == ["create"]
-        tf.edit('ap-northeast-1 = { cidr = "10.4.0.0/20" }', "")
+        yield tf
         tf("destroy")
         assert tf.instances("aws_vpc") == {}
+
+
+def test_aws_new_region_replaces_nothing(aws):
+    aws.edit("regions = {", 'regions = {\nap-northeast-1 = { cidr = "10.4.0.0/20" }')
+    plan = aws.plan()
+    aws.edit('ap-northeast-1 = { cidr = "10.4.0.0/20" }', "")
+    assert set(plan.values()) == {"create", "update"}, plan
+    assert [action for address, action in plan.items() if ".aws_instance." in address] == ["create"]
+
+
+def test_aws_scripts(aws, network, package, tmp_path):
+    outputs, ca = aws.outputs(), tmp_path / "ca.crt"
+    ca.write_text(outputs["ca_certificate"])
+    endpoints, password = outputs["endpoints"], outputs["admin_password"]
+
+    with Fleet(network, tmp_path, "graph.example.internal", aws.env) as fleet:
+        for name, instance in aws.instances("aws_instance").items():
+            fleet.boot(name, instance["user_data"])
+        fleet.converge()
+        for uri in [endpoints["global"], endpoints["analytics"], *endpoints["regional"].values()]:
+            with connect(uri, password, ca=ca) as driver:
+                write_and_read(driver)
+
+        backups = fleet.on_all(lambda host: host.shell("systemctl start graticule-backup.service"))
+        assert sum("/backups/neo4j-" in out and "/backups/system-" in out for out in backups) == 1
+
+        (tmp_path / package.name).write_bytes(next_version(package))
+        aws.set(package=str(tmp_path / package.name))
+        applied = aws("apply")
+        changed = set(re.findall(r"# module.cluster.(\w+)\S+ (?:will|must) be", applied))
+        assert changed == {"aws_s3_object"}
+        with connect(endpoints["global"], password, ca=ca) as driver, checked_load(driver):
+            fleet.converge()
+        fleet.assert_restarted_one_at_a_time()
 
 
 def test_gcp(network, package, tmp_path):

@@ -23,7 +23,11 @@ CONTENT = [
     ("SHOW USERS", "system"),
     ("SHOW PRIVILEGES AS COMMANDS", "system"),
     ("SHOW ALIASES FOR DATABASE YIELD *", "system"),
-    ("SHOW DATABASES YIELD name, access, role, defaultLanguage, options ORDER BY name, role", "system"),
+    (
+        "SHOW DATABASES YIELD * WHERE name <> 'system' RETURN DISTINCT name, access, defaultLanguage, options, "
+        "requestedPrimariesCount, requestedSecondariesCount ORDER BY name",
+        "system",
+    ),
     ("SHOW CONSTRAINTS YIELD createStatement", "orders"),
     ("MATCH (c:Card) RETURN count(c), sum(c.pin), max(c.padding)", "orders"),
 ]

@@ -114,6 +114,7 @@ resource "terraform_data" "processes" {
       DIRECTORY = local.directory
       BINARY    = abspath(var.binary)
       NAMES     = join(" ", keys(local.servers))
+      PRIMARIES = join(" ", local.primaries)
       DATABASE  = lookup(var.settings, "initial.dbms.default_database", "neo4j")
     }
   }

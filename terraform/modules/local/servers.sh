@@ -51,7 +51,7 @@ converge() {
     if [ -d "$server/data" ]; then bootstrap=false; fi
     running "$server" || start "$server"
   done
-  if $bootstrap; then await_health --database "$DATABASE"; fi
+  if $bootstrap; then NAMES=$PRIMARIES await_health --database "$DATABASE"; fi
   for name in $NAMES; do
     server=$DIRECTORY/$name
     if cmp -s "$server/revision" "$server/revision.running"; then continue; fi
