@@ -96,7 +96,9 @@ func (im *importer) run(format string, read func(*importer) error) ([][]graph.Va
 // failure says what stays of a failed import. Once a batch is committed the error is none that drivers retry.
 func (im *importer) failure(err error) error {
 	if im.tx != nil {
-		err = im.tx.Failure(err)
+		if e := status.As(im.tx.Failure(err)); e != nil && e.Code != status.UnknownError { // not a fault of the input
+			err = e
+		}
 	}
 	switch e := status.As(err); {
 	case im.c.Context.Err() != nil:

@@ -96,7 +96,7 @@ def main(first: int, count: int) -> None:
             arguments = Case(seed, both.folder).arguments
             theirs = both.neo4j_import(arguments)
             ours = both.graticule("database", "import", "full", "compared", *arguments)
-            error = ours.stderr.strip().rpartition("\n")[2]
+            error = ours.stderr.strip().rpartition("graticule: ")[2]
             if ours.returncode == 0 and theirs:
                 servers.same(f"seed {seed} {arguments}", both.seed(ours.stdout).content(), theirs.content())
                 print(f"seed {seed}: the same graph", flush=True)

@@ -20,7 +20,8 @@ NEO4J, GRATICULE = f"127.0.0.1:{PORT}", f"127.0.0.1:{PORT + 1}"
 
 # Temporal values are compared as text: Python has no years before 1.
 PROPERTIES = """COLLECT { UNWIND keys(e) AS k RETURN [k, valueType(e[k]),
-    CASE WHEN e[k] IS :: LIST<ANY> THEN toStringList(e[k]) ELSE toString(e[k]) END] ORDER BY k }"""
+    CASE WHEN e[k] IS :: LIST<ANY> THEN toStringList(e[k]) WHEN e[k] IS :: FLOAT THEN e[k]
+    ELSE toString(e[k]) END] ORDER BY k }"""
 
 
 @dataclass

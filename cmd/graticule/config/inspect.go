@@ -173,6 +173,9 @@ func (in *inspection) read(s Sources, name string, k kind) (err error) {
 	if secret(name) || a.indirect {
 		value = "*****"
 	}
+	if strings.Contains(value, " #") || strings.HasPrefix(value, `"`) {
+		in.note(slog.LevelWarn, honoured, a, "quotes and a trailing # comment are part of the value of %s", name)
+	}
 	if a.matches(name) {
 		in.note(slog.LevelDebug, honoured, a, "%s=%s", name, value)
 	} else {

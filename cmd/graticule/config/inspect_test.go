@@ -157,6 +157,7 @@ func TestCheckCommand(t *testing.T) {
 		{"server.name=$(sh -c 'echo a  b')", "server.name=a b", true},
 		{"server.name=$(sh -c 'echo broken >&2; exit 3')", "broken", false},
 		{"server.cluster.secret=hidden", "secret=*****", true},
+		{"server.region=eu # main", "part of the value", true},
 		{"db.tx_log.rotation.size=1m", "irrelevant", true},
 		{"server.name=a\nserver.name=b", "replaces the value of configuration line 1", true},
 		{"dbms.security.ldap.host=a", "unsupported", false},

@@ -2,6 +2,7 @@ package server
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -20,6 +21,13 @@ func TestAutoCommitUpdates(t *testing.T) {
 	s.expect("CREATE (:Z) WITH 1 AS one UNWIND range(0, 119999) AS i RETURN i, true AS a, true AS b", fmt.Sprint(want))
 	s.expect("CREATE (:Z) WITH 1 AS one UNWIND range(1, 100000) AS i RETURN range(i, i + 999)", "temporary_files.max")
 	s.expect("MATCH (z:Z) RETURN count(z)", "[1]")
+
+	// A fault in the input of an open batch is the client's error.
+	_, err := neo4j.ExecuteQuery(t.Context(), s.driver, "CALL apoc.import.json($data)",
+		map[string]any{"data": []byte(`{"type":"node"} ?`)}, neo4j.EagerResultTransformer)
+	if !strings.Contains(fmt.Sprint(err), "ProcedureCallFailed") {
+		t.Errorf("a damaged import gives %v", err)
+	}
 
 	const write = "MATCH (n:Locked) SET n.a = 1"
 	tx, err := s.driver.NewSession(t.Context(), neo4j.SessionConfig{}).BeginTransaction(t.Context())
