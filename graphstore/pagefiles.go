@@ -103,7 +103,7 @@ func newPageFiles(cfg Config) *pageFiles {
 		},
 		OnFault: func(err error) error {
 			if !p.serving.Load() {
-				return errors.Join(Status(ErrClosed), err)
+				return err
 			}
 			err = fmt.Errorf("%s: %w; the next start rebuilds this file from the records", p.path(pagesName), err)
 			cfg.OnFatal(errors.Join(err, p.discardManifest()))

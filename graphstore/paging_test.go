@@ -125,6 +125,31 @@ func TestStoreMatchesModel(t *testing.T) {
 	}
 }
 
+// Readers share pages, columns and the cache with Apply, the saver and the manifest writer.
+func TestSnapshotsAreReadConcurrently(t *testing.T) {
+	r := newRig(t, 6, 100<<10)
+	m := newModel(r.fixture)
+	var wg sync.WaitGroup
+	for round := range uint64(6) {
+		r.grow(t, m, 300)
+		for range 2 {
+			tx, then := r.read(), m.clone()
+			wg.Go(func() {
+				defer tx.Close()
+				t.Run("reader", func(t *testing.T) { then.check(t, tx, rand.New(rand.NewPCG(round, 0))) })
+			})
+		}
+		wg.Go(func() {
+			if err := r.store.writeManifest(); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	wg.Wait()
+	r.restartOn(r.crashed(100))
+	r.verify(t, m)
+}
+
 // A record that only a rebuild would read, and refuse, shows that neither kind of restart rebuilds.
 func TestRestartReadsOnlyWhatChanged(t *testing.T) {
 	r := newRig(t, 1, 1<<30)

@@ -194,6 +194,9 @@ func (v *vectorSet) absorbed(ctx context.Context, tick func()) (absorption, erro
 		}
 		tick()
 	}
+	for _, g := range a.graphs {
+		g.Settle()
+	}
 	return a, ctx.Err()
 }
 

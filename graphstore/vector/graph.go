@@ -76,6 +76,7 @@ func (g *Graph) insert(id uint64, prepared []float32) {
 	i := uint32(g.n)
 	g.n++
 	g.vectors.Set(uint64(i), paged.FromWords(slices.Clone(prepared)))
+	g.vectors.Settle()
 	g.set(i, newNode(id, level))
 	g.byID.Set(paged.IDKey(id), string(binary.AppendUvarint(nil, uint64(i))))
 	if g.top < 0 {

@@ -60,6 +60,12 @@ func (g *Graph) Place(f *paged.File) {
 	g.file, g.vectors, g.nodes, g.byID = f, paged.NewTable(f), paged.NewTable(f), paged.NewTree(f)
 }
 
+// Settle packs recent changes, which makes searches faster.
+func (g *Graph) Settle() {
+	g.vectors.Settle()
+	g.nodes.Settle()
+}
+
 // Encode adds the graph to the manifest of its file.
 func (g *Graph) Encode(e *paged.Encoder) {
 	e.Table(&g.vectors)

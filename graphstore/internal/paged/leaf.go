@@ -9,10 +9,11 @@ import (
 )
 
 const (
-	leafPageMax  = 12 << 10 // bytes before prefix compression, except for a page with one larger entry
-	leafEditsMax = 32
-	editOverhead = 48 // bytes per edit besides its strings
-	prefixMax    = 255
+	leafPageMax    = 12 << 10 // bytes before prefix compression, except for a page with one larger entry
+	leafEditsMax   = 96
+	copiedEditsMax = 32 // a leaf with more is packed instead of copied for another version
+	editOverhead   = 48 // bytes per edit besides its strings
+	prefixMax      = 255
 )
 
 // An edit is a change to a leaf that is not packed yet. Edits are sorted by key.

@@ -109,12 +109,15 @@ func (t *Tree) apply(op operation, key, value string) {
 
 // change applies an operation below n. It returns n's replacement: one node, which may be empty, or else several.
 func (t *Tree) change(n *node, op operation, key, value string) (*node, []sibling) {
-	n = t.own(n)
+	editsMax := leafEditsMax
+	if n.owner != t.owner {
+		n, editsMax = t.copyOf(n), copiedEditsMax
+	}
 	if n.children == nil {
 		if op != opPack {
 			n.edit(op, key, value)
 		}
-		if n.len == 0 || op != opPack && len(n.edits) < leafEditsMax {
+		if n.len == 0 || op != opPack && len(n.edits) < editsMax {
 			return n, nil
 		}
 		return single(t.repack(n))
@@ -151,10 +154,7 @@ func single(nodes []sibling) (*node, []sibling) {
 	return nil, nodes
 }
 
-func (t *Tree) own(n *node) *node {
-	if n.owner == t.owner {
-		return n
-	}
+func (t *Tree) copyOf(n *node) *node {
 	c := *n
 	if c.owner = t.owner; n.children != nil {
 		c.children = slices.Clone(n.children)
