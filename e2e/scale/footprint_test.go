@@ -2,6 +2,8 @@ package scale
 
 import (
 	"flag"
+	"os"
+	"path/filepath"
 	"syscall"
 	"testing"
 	"time"
@@ -47,6 +49,14 @@ func BenchmarkFootprint(b *testing.B) {
 	s.run(db, "MATCH (a:Item) WHERE a.id >= 0 CALL (a) { MATCH (a)-[r]-() RETURN sum(r.weight) AS w } RETURN sum(w), max(a.name)", nil)
 	resident, _ := s.usage()
 	b.ReportMetric(float64(resident)/float64(*relationships), "cached-B/rel")
+	files, err := filepath.Glob(filepath.Join(s.dir, "data", "databases", "*", "store", "pages.data"))
+	check(b, err)
+	for _, name := range files {
+		info, err := os.Stat(name)
+		check(b, err)
+		b.ReportMetric(float64(info.Size())/float64(*relationships), "page-file-B/rel")
+	}
+	b.ReportMetric(s.metric("graticule_page_cache_bytes")/float64(*relationships), "pages-B/rel")
 
 	s.run(db, "CREATE (:Hub)", nil)
 	inBatches("MATCH (h:Hub), (a:Item {id: i}) CREATE (h)-[:HAS]->(a)")

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -114,6 +116,19 @@ func (s *server) usage() (resident int64, cpu time.Duration) {
 	_, err = fmt.Sscan(fields[13]+" "+fields[14]+" "+fields[23], &user, &system, &pages)
 	check(s.t, err)
 	return pages * int64(os.Getpagesize()), time.Duration(user+system) * 10 * time.Millisecond
+}
+
+// metric returns a metric without labels; 0 if the server has none of that name.
+func (s *server) metric(name string) (value float64) {
+	resp, err := http.Get("http://neo4j:" + password + "@" + s.http + "/metrics")
+	check(s.t, err)
+	body, err := io.ReadAll(resp.Body)
+	check(s.t, errors.Join(err, resp.Body.Close()))
+	if _, rest, ok := strings.Cut(string(body), "\n"+name+" "); ok {
+		_, err = fmt.Sscan(rest, &value)
+		check(s.t, err)
+	}
+	return value
 }
 
 // query runs an auto-commit statement with the parameter $x and returns its rows as text.
