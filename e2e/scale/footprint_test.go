@@ -2,6 +2,7 @@ package scale
 
 import (
 	"flag"
+	"fmt"
 	"os"
 	"path/filepath"
 	"syscall"
@@ -9,14 +10,32 @@ import (
 	"time"
 )
 
-var relationships = flag.Int("relationships", 1_000_000, "size of the graph of BenchmarkFootprint")
+var (
+	relationships = flag.Int("relationships", 1_000_000, "size of the graph of BenchmarkFootprint")
+	imported      = flag.Bool("import", false, "load it with graticule import instead of Cypher")
+)
 
-// BenchmarkFootprint loads a graph through Cypher: ten relationships per node with one property each, three
+// importGraph returns the URI of a seed.
+func importGraph(b *testing.B, s *server, dir string, nodes int) string {
+	items, links := filepath.Join(dir, "items.csv"), filepath.Join(dir, "links.csv")
+	writeCSV(b, items, ":ID,id:long,name,age:long", nodes, func(i int) string {
+		return fmt.Sprintf("%d,%d,item %d,%d", i, i, i, i%90)
+	})
+	writeCSV(b, links, ":START_ID,:END_ID,weight:long", nodes*degree, func(row int) string {
+		i, k := row/degree, 1+row%degree
+		return fmt.Sprintf("%d,%d,%d", i, neighbour(i, k, nodes), i+k)
+	})
+	s.tool("import", "big", "--to-path", dir, "--nodes=Item="+items, "--relationships=LINK="+links)
+	return "file://" + onlyBackup(b, dir)
+}
+
+// BenchmarkFootprint loads a graph with ten relationships per node with one property each, three
 // properties per node, one index.
 func BenchmarkFootprint(b *testing.B) {
-	const db, batch = "neo4j", 2000
+	const db, batch = "big", 2000
 	nodes := *relationships / degree
-	s := newServer(b, nil)
+	dir := b.TempDir()
+	s := newServer(b, nil, "server.directories.import="+dir)
 	inBatches := func(statement string) {
 		for from := 0; from < nodes; from += batch {
 			s.run(db, "UNWIND range($x[0], $x[1] - 1) AS i "+statement, []int{from, min(from+batch, nodes), nodes})
@@ -33,8 +52,17 @@ func BenchmarkFootprint(b *testing.B) {
 	firstAnswer := func() { s.await(db, "MATCH (:Item {id: 7})-[r:LINK]->() RETURN count(r)", "10") }
 
 	s.start()
-	s.await(db, "CREATE INDEX IF NOT EXISTS FOR (n:Item) ON (n.id)", "")
+	s.await("neo4j", "RETURN 1", "1")
 	timed("load", func() {
+		if *imported {
+			s.run("system", "CREATE DATABASE big OPTIONS {seedURI: $x}", importGraph(b, s, dir, nodes))
+		} else {
+			s.run("system", "CREATE DATABASE big", nil)
+		}
+		s.await(db, "CREATE INDEX IF NOT EXISTS FOR (n:Item) ON (n.id)", "")
+		if s.run(db, "CALL db.awaitIndexes(1800)", nil); *imported {
+			return
+		}
 		inBatches("CREATE (:Item {id: i, name: 'item ' + i, age: i % 90})")
 		inBatches(`MATCH (a:Item {id: i}) UNWIND range(1, 10) AS k
 			MATCH (b:Item {id: (i * 7919 + k * 104729) % $x[2]}) CREATE (a)-[:LINK {weight: i + k}]->(b)`)

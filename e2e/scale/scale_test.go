@@ -36,7 +36,7 @@ func textOf(id int) string {
 
 func neighbour(id, k, nodes int) int { return (id*7919 + k*104729) % nodes }
 
-func writeCSV(t *testing.T, name, header string, rows int, row func(i int) string) {
+func writeCSV(t testing.TB, name, header string, rows int, row func(i int) string) {
 	f, err := os.Create(name)
 	check(t, err)
 	w := bufio.NewWriterSize(f, 1<<20)
@@ -47,7 +47,7 @@ func writeCSV(t *testing.T, name, header string, rows int, row func(i int) strin
 	check(t, errors.Join(err, w.Flush(), f.Close()))
 }
 
-func onlyBackup(t *testing.T, dir string) string {
+func onlyBackup(t testing.TB, dir string) string {
 	names, err := filepath.Glob(filepath.Join(dir, "*.backup"))
 	if err != nil || len(names) != 1 {
 		t.Fatalf("backups: %v, %v", names, err)
