@@ -10,5 +10,5 @@ faults-tiny-cache: ## make faults with a page cache of 16 KiB
 	NEO4J_server_memory_pagecache_size=16k $(MAKE) faults
 scale-test: build ## the life of a 4 GiB database in 1 GiB of memory; needs 40 GB of disk
 	$(SCALE)
-bench-footprint: build ## memory, restart and hub deletion: RELATIONSHIPS=10000000
-	$(SCALE) -run '^$$' -bench Footprint -benchtime 1x -relationships $(or $(RELATIONSHIPS),10000000)
+bench-footprint: build ## memory, restart and hub deletion: RELATIONSHIPS=10000000 ARGS=-import
+	$(SCALE) -run '^$$' -bench Footprint -benchtime 1x -relationships $(or $(RELATIONSHIPS),10000000) $(ARGS)
