@@ -93,6 +93,11 @@ func checkSlowCopy(ctx context.Context, o options) error {
 		if sent > progress.TotalBytes*3/2 {
 			return errors.New("the store copy started over")
 		}
+		c.network.each(func(_, _ int, l *link) { l.rate = rate })
+		large := params{"data": noise(6 * rate)} // a forwarded commit that takes six seconds to upload
+		if err := ensure(ctx, secondary.driver, "slow", "CREATE (:Large {data: $data})", large); err != nil {
+			return err
+		}
 		return compareHashes(ctx, primary, "slow", 2)
 	})
 }
