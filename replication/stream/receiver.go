@@ -93,6 +93,12 @@ func (r *Receiver) Run(ctx context.Context) {
 
 func (r *Receiver) staging() string { return filepath.Join(r.Dir, "incoming") }
 
+// Interrupted reports whether part of a checkpoint is staged, perhaps from before a restart.
+func (r *Receiver) Interrupted() bool {
+	files, _ := os.ReadDir(r.staging())
+	return len(files) > 0
+}
+
 func (r *Receiver) follow(ctx context.Context) error {
 	raw, err := r.Dial(ctx)
 	if err != nil {

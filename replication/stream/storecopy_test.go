@@ -93,7 +93,7 @@ func TestCheckpointResumes(t *testing.T) {
 		src := newBulkySource()
 		r := startFeed(t, &Receiver{Level: replication.SupportedLevel}, src, checkpointSize/3)
 		time.Sleep(150 * time.Second)
-		if p := r.Copying(); !p.Active || p.Percent < 35 || p.Percent > 60 || p.TotalBytes < checkpointSize {
+		if p := r.Copying(); !p.Active || !r.Interrupted() || p.Percent < 35 || p.Percent > 60 || p.TotalBytes < checkpointSize {
 			t.Errorf("progress midway: %#v", p)
 		}
 		src.append(5) // the next attempt gets a newer checkpoint

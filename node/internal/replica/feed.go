@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"log/slog"
 	"net"
+	"os"
 	"slices"
 	"sync"
 	"time"
@@ -97,8 +98,9 @@ func (d *Replica) dialFeed(ctx context.Context) (net.Conn, error) {
 	}
 	var last error = failure.ErrNoAnswer
 	sources := d.withRelay(ctx, d.feedSources(ctx, def))
-	if i := slices.IndexFunc(sources, func(s feedSource) bool { return s.id == d.from && s.touches }); i > 0 && d.Copying().Bytes > 0 {
-		sources[0], sources[i] = sources[i], sources[0] // another server has other files, so the copy would start over
+	hint := d.n.Path("databases", d.Def.ID, "source")
+	if d.Feed.Interrupted() {
+		preferLastSource(sources, hint)
 	}
 	for i, source := range sources {
 		m, ok := d.n.Members.Topology().Member(source.id)
@@ -115,6 +117,8 @@ func (d *Replica) dialFeed(ctx context.Context) (net.Conn, error) {
 		level := slog.LevelInfo
 		if d.from == source.id { // it was cut off, or knew of no leader, and is asked again and again
 			level = slog.LevelDebug
+		} else {
+			_ = os.WriteFile(hint, []byte(source.id), 0o600) // without it a store copy may start over, no more
 		}
 		d.from = source.id
 		d.n.Log.Log(ctx, level, "fed by", "database", d.Def.Name, "server", m.Name, "region", m.Region, "choice", i+1)
@@ -128,6 +132,15 @@ func (d *Replica) dialFeed(ctx context.Context) (net.Conn, error) {
 		return watched, nil
 	}
 	return nil, last
+}
+
+// preferLastSource moves the source named in a file to the front, if it can feed. Any other has different files, so an
+// interrupted store copy would start over.
+func preferLastSource(sources []feedSource, file string) {
+	last, _ := os.ReadFile(file)
+	if i := slices.IndexFunc(sources, func(s feedSource) bool { return s.id == string(last) && s.touches }); i > 0 {
+		sources[0], sources[i] = sources[i], sources[0]
+	}
 }
 
 // feedConn is a feed that tells when it was closed.

@@ -84,7 +84,7 @@ func (d *Replica) findRelay(ctx context.Context) (id string, soon bool) {
 		}
 		soon = soon || answer == relayLoading || answer == relayStarting && id < d.n.ID && time.Since(d.since) < relayStart
 	}
-	return "", soon && applied == 0 && d.Copying().Bytes == 0
+	return "", soon && applied == 0 && !d.Feed.Interrupted()
 }
 
 // neighbours returns the other live secondaries of a database in this region, sorted.
