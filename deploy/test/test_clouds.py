@@ -107,8 +107,8 @@ def test_aws_scripts(aws, network, package, tmp_path):
         backups = fleet.on_all(lambda host: host.shell("systemctl start graticule-backup.service"))
         assert sum("/backups/neo4j-" in out and "/backups/system-" in out for out in backups) == 1
 
-        (tmp_path / package.name).write_bytes(next_version(package))
-        aws.set(package=str(tmp_path / package.name))
+        (aws.path / package.name).write_bytes(next_version(package))
+        aws.set(package=str(aws.path / package.name))
         applied = aws("apply")
         changed = set(re.findall(r"# module.cluster.(\w+)\S+ (?:will|must) be", applied))
         assert changed == {"aws_s3_object"}
