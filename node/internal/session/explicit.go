@@ -94,7 +94,7 @@ func (t *tx) over() error {
 		return nil
 	}
 	state, _ := t.n.Catalog.State()
-	if d := state.ByID(t.def.ID); d != nil && !d.Offline {
+	if d := state.ByID(t.def.ID); d.ID != "" && !d.Offline {
 		return nil
 	}
 	return status.New(status.DatabaseUnavailable, "08N09", "Database '%s' was stopped or dropped, and the transaction rolled back.", t.def.Name)
