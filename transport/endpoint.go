@@ -59,7 +59,7 @@ func Listen(cfg Config) (*Endpoint, error) {
 		return nil, fmt.Errorf("listen on the cluster address %s: %w", cfg.Listen, err)
 	}
 	e := &Endpoint{
-		cfg: cfg, socket: udp, resolve: "udp", log: cfg.Logger, pool: newPool(),
+		cfg: cfg, socket: newBatchSocket(udp), resolve: "udp", log: cfg.Logger, pool: newPool(),
 		noise: newThrottle(1, 10), attempts: newThrottle(cfg.Limits.NewConnsPerSec, cfg.Limits.NewConnsPerSec),
 	}
 	if udp.LocalAddr().(*net.UDPAddr).IP.To4() != nil {

@@ -40,6 +40,7 @@ type delayedSocket struct {
 	net.PacketConn
 	udp    *net.UDPConn
 	oneWay map[netip.AddrPort]time.Duration
+	burst  burstLimiter
 
 	mu    sync.Mutex
 	queue delayQueue
