@@ -349,8 +349,7 @@ func (t *tx) execute(p *cypher.Prepared, params *graph.Map, now time.Time) (*cyp
 	if err := t.mayRun(p); err != nil {
 		return nil, err
 	}
-	text, shown := withoutPassword(p, params)
-	t.current.Store(&statement{id: t.n.queries.Add(1), text: text, params: shown, began: time.Now()})
+	t.current.Store(&statement{id: t.n.queries.Add(1), text: p.Source(), params: params, began: time.Now()})
 	imports := t.n.Config.Imports
 	imports.Refused, imports.Denied = t.grants.MayLoad(), t.grants.Set.DeniedNetworks()
 	env := cypher.Env{

@@ -3,13 +3,10 @@ package session
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"sync/atomic"
 	"time"
 
-	"graticule/cypher"
-	"graticule/cypher/ast"
 	"graticule/graph"
 	"graticule/node/internal/gds"
 	"graticule/node/internal/redact"
@@ -25,29 +22,6 @@ type statement struct {
 	ended  atomic.Int64 // Unix nanoseconds; 0 while it runs
 
 	job atomic.Pointer[gds.Job] // that it runs now
-}
-
-var passwordWord = regexp.MustCompile(`(?i)password`)
-
-// withoutPassword gives the text and the parameters of a statement as others may see
-// them: a command that sets a password ends before it.
-func withoutPassword(p *cypher.Prepared, params *graph.Map) (string, *graph.Map) {
-	var sets bool
-	switch cmd := p.Command().(type) {
-	case *ast.CreateUser:
-		sets = cmd.Password != nil
-	case *ast.AlterUser:
-		sets = cmd.Password != nil
-	case *ast.SetOwnPassword:
-		sets = true
-	}
-	if !sets {
-		return p.Source(), params
-	}
-	if at := passwordWord.FindStringIndex(p.Source()); at != nil {
-		return p.Source()[:at[1]] + " '******'", nil
-	}
-	return "", nil
 }
 
 // username is who the transaction runs as.
