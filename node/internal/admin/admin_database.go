@@ -78,7 +78,7 @@ func (a *administration) createDatabase(cmd *ast.CreateDatabase) (outcome, error
 		}
 	}
 	out, err := a.change(catalog.Command{CreateDatabase: d, ReplaceExisting: cmd.OrReplace})
-	out.notes, out.database, out.wait = a.placementNotes(d), d, cmd.Wait
+	out.notes, out.database, out.wait = a.placementNotes(d, cmd.Wait), d, cmd.Wait
 	return out, err
 }
 
@@ -184,7 +184,7 @@ func (a *administration) alterDatabase(cmd *ast.AlterDatabase) (outcome, error) 
 	}
 	out, err := a.alter(&x, cmd.Wait)
 	if cmd.Topology != nil {
-		if out.notes = a.placementNotes(&x); len(cmd.Options) == 0 && p == d.Primaries && s == d.Secondaries {
+		if out.notes = a.placementNotes(&x, cmd.Wait); len(cmd.Options) == 0 && p == d.Primaries && s == d.Secondaries {
 			out.notes = append(out.notes, notice.SameTopology())
 		}
 	}
@@ -192,8 +192,9 @@ func (a *administration) alterDatabase(cmd *ast.AlterDatabase) (outcome, error) 
 }
 
 // placementNotes are the notifications of a command that has placed a database.
-func (a *administration) placementNotes(d *catalog.Database) []status.Notification {
-	if len(d.Holders()) == 1 && len(a.state.Servers) > 1 {
+func (a *administration) placementNotes(d *catalog.Database, w ast.Wait) []status.Notification {
+	// In Cypher 25 the notifications of WAIT are its result, and a warning there means that a server has not caught up.
+	if len(d.Holders()) == 1 && len(a.state.Servers) > 1 && (!w.Wait || a.version < 25) {
 		return append(a.cordoned(), notice.SingleCopy(d.Name))
 	}
 	return a.cordoned()
