@@ -140,7 +140,8 @@ func TestEveryPeerOperationWithEveryCaller(t *testing.T) {
 		for _, kind := range kinds {
 			for _, header := range headers {
 				wg.Go(func() {
-					want := isMember || isJoiner && kind == transport.Feed && header == "system"
+					const compressed = 0x20 // a flag beside the kind, under the same rule
+					want := isMember || isJoiner && kind&^compressed == transport.Feed && header == "system"
 					_, err := p.exchange(kind, header, nil)
 					if got := !errors.Is(err, transport.ErrForbidden) && !errors.Is(err, transport.ErrUntrusted); got != want {
 						t.Errorf("stream %v %q admits a(n) %s server: %v, want %v (%v)", kind, header, id, got, want, err)
