@@ -51,6 +51,7 @@ func (a *alias) read(ctx context.Context, c *client) error {
 	return nil
 }
 
+//nolint:unused // called through updater[M], which the linter does not follow
 func (a *alias) update(ctx context.Context, c *client, _ *alias) error {
 	return a.exec(ctx, c, "ALTER ALIAS $name SET DATABASE TARGET $target PROPERTIES $properties")
 }

@@ -126,6 +126,7 @@ func (d *database) read(ctx context.Context, c *client) error {
 	return nil
 }
 
+//nolint:unused // called through updater[M], which the linter does not follow
 func (d *database) update(ctx context.Context, c *client, old *database) error {
 	var statements, changes []string
 	params, before := d.placement(), old.placement()

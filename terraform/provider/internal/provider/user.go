@@ -68,6 +68,7 @@ func (u *user) create(ctx context.Context, c *client) error {
 	return u.apply(ctx, c, &user{}, "CREATE USER $name "+u.setPassword())
 }
 
+//nolint:unused // called through updater[M], which the linter does not follow
 func (u *user) update(ctx context.Context, c *client, old *user) error {
 	if u.Password == nil || reflect.DeepEqual(u.PasswordVersion, old.PasswordVersion) {
 		return u.apply(ctx, c, old)
