@@ -39,7 +39,9 @@ var graphStatements = []string{
 }
 
 var graphReads = []string{
-	"MATCH (n:Value) OPTIONAL MATCH (n)-[r]->() RETURN id(n), properties(n), properties(r), valueType(n.one) ORDER BY id(n)",
+	"MATCH (n:Value) OPTIONAL MATCH (n)-[r]->() RETURN id(n), properties(n), properties(r), " +
+		// The release had a type name of its own for byte arrays; it is now Neo4j's.
+		"replace(valueType(n.one), 'BYTES', 'LIST<INTEGER NOT NULL>') ORDER BY id(n)",
 	`CYPHER 25 MATCH (n:Value25)
 	 RETURN CASE WHEN n.one IS :: VECTOR THEN toFloatList(n.one) ELSE toString(n.one) END, valueType(n.one) ORDER BY id(n)`,
 	"MATCH (n:Doc) RETURN properties(n), COUNT { (n)<--() } ORDER BY n.id",
