@@ -23,7 +23,7 @@ func (f *File) WriteManifest(w io.Writer, encode func(*Encoder), commit func() e
 		return err
 	}
 	sum := crc32.New(castagnoli)
-	e := &Encoder{file: f, out: bufio.NewWriterSize(io.MultiWriter(w, sum), 64<<10)}
+	e := &Encoder{file: f, out: bufio.NewWriterSize(io.MultiWriter(sum, w), 64<<10)} // a vfs.File may alter its input
 	if encode(e); e.err != nil {
 		return e.err
 	}
