@@ -103,7 +103,7 @@ func (w *world) expectCaughtUp(member string, restores int) {
 	j := w.data[member]
 	if err := j.WaitApplied(ctx, g.Committed()); err != nil || !slices.Equal(j.list(), w.data[leader].list()) {
 		w.t.Errorf("%s is at %v, the leader at %d (%v)", member, j.Applied(), g.Committed(), err)
-	} else if j.restores != restores || w.up[member].Copying().Active {
+	} else if synctest.Wait(); j.restores != restores || w.up[member].Copying().Active {
 		w.t.Errorf("%s installed %d snapshots, want %d; %#v", member, j.restores, restores, w.up[member].Copying())
 	}
 }
