@@ -391,7 +391,7 @@ func (p *Prepared) execute(ctx context.Context, env Env) (*Cursor, error) {
 		return p.explainCommand(ctx, env)
 	}
 	if p.kind == Schema {
-		counters, notes, err := p.runSchema(env.Graph, p.stmt.Command, env.Params)
+		counters, notes, err := p.runSchema(env.Graph, p.stmt.Command, env.Params, env.Host)
 		if err != nil {
 			return nil, status.InVersion(p.stmt.Version, err)
 		}

@@ -15,7 +15,7 @@ import (
 )
 
 // runSchema executes a schema command on g and tells when it had no effect.
-func (p *Prepared) runSchema(g exec.Graph, cmd ast.Command, params *graph.Map) (*exec.Counters, []status.Notification, error) {
+func (p *Prepared) runSchema(g exec.Graph, cmd ast.Command, params *graph.Map, host exec.Host) (*exec.Counters, []status.Notification, error) {
 	c := &exec.Counters{}
 	given, err := text(schemaName(cmd), params)
 	if err != nil {
@@ -24,7 +24,7 @@ func (p *Prepared) runSchema(g exec.Graph, cmd ast.Command, params *graph.Map) (
 	switch cmd := cmd.(type) {
 	case *ast.CreateIndex:
 		d := graph.Index{Name: given, Type: graph.IndexType(cmd.Kind), Relationship: cmd.Relationship, Labels: cmd.Labels, Properties: keys(cmd.Properties)}
-		if d.Options, err = p.indexOptions(d.Type, indexTitle(cmd), cmd.Options, params); err != nil {
+		if d.Options, err = p.indexOptions(d.Type, indexTitle(cmd), cmd.Options, params, host); err != nil {
 			return nil, nil, err
 		}
 		if filters := keys(cmd.Filters); len(filters) > 0 {
@@ -57,7 +57,7 @@ func (p *Prepared) runSchema(g exec.Graph, cmd ast.Command, params *graph.Map) (
 		if cmd.Type != nil {
 			d.PropertyType = constraintType(*cmd.Type)
 		}
-		if _, err := p.indexOptions(graph.IndexRange, constraintTitle(cmd), cmd.Options, params); err != nil {
+		if _, err := p.indexOptions(graph.IndexRange, constraintTitle(cmd), cmd.Options, params, host); err != nil {
 			return nil, nil, err
 		}
 		if there := constraintThere(g, d); cmd.IfNotExists && there != nil {

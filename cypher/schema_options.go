@@ -27,9 +27,12 @@ var indexProviders = map[graph.IndexType][]string{
 
 // indexOptions reads the OPTIONS of an index or of the constraint it is for,
 // and fills in what they leave out.
-func (p *Prepared) indexOptions(kind graph.IndexType, title string, expr ast.Expr, params *graph.Map) (*graph.Map, error) {
+func (p *Prepared) indexOptions(kind graph.IndexType, title string, expr ast.Expr, params *graph.Map, host exec.Host) (*graph.Map, error) {
 	given := &graph.Map{}
 	if expr != nil {
+		if err := exec.CheckFunctions(expr, p.engine.lib, host); err != nil {
+			return nil, err
+		}
 		v, err := exec.Constant(expr, p.stmt.Source, p.engine.lib, params)
 		if err != nil {
 			return nil, err

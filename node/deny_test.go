@@ -36,6 +36,7 @@ func TestDenyWinsOverEveryGrant(t *testing.T) {
 		{"EXECUTE FUNCTION apoc.coll.* ON DBMS", "RETURN APOC.coll.sum([1])"},
 		{"EXECUTE FUNCTION apoc.coll.* ON DBMS", "MATCH (n:N) WHERE apoc.coll.sum(n.list) > 0 SET n.x = 1"},
 		{"EXECUTE FUNCTION * ON DBMS", "MATCH (n:N) RETURN apoc.agg.first(n)"},
+		{"EXECUTE FUNCTION * ON DBMS", "CREATE INDEX IF NOT EXISTS FOR (o:O) ON (o.p) OPTIONS {indexConfig: apoc.map.merge({}, {})}"},
 		{"EXECUTE FUNCTION * ON DBMS", "CALL apoc.cypher.run('RETURN apoc.coll.sum([1]) AS x', {})"},
 		{"EXECUTE FUNCTION * ON DBMS", "SHOW DATABASES YIELD name RETURN apoc.coll.sum([1])"},
 		{"EXECUTE PROCEDURE db.labels ON DBMS", "CALL db.labels()"},

@@ -2,8 +2,10 @@ package exec
 
 import (
 	"slices"
+	"strings"
 	"sync"
 
+	"graticule/cypher/ast"
 	"graticule/cypher/fn"
 )
 
@@ -35,4 +37,16 @@ func (p *Plan) checkFunctions(host Host) error {
 		}
 	}
 	return nil
+}
+
+// CheckFunctions refuses an expression for Constant that calls a function the host's user may not execute.
+func CheckFunctions(e ast.Expr, lib Library, host Host) error {
+	c := &compiler{functions: lib.Functions}
+	ast.Any(e, func(e ast.Expr) bool {
+		if call, ok := e.(*ast.Call); ok {
+			c.function(strings.ToLower(call.Name.Value))
+		}
+		return false
+	})
+	return (&Plan{userFunctions: c.userFunctions}).checkFunctions(host)
 }
