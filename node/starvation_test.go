@@ -44,6 +44,7 @@ func TestBulkTransactionsCommitBesideSteadyWriters(t *testing.T) {
 	defer stopUpdates()
 
 	const bulk = "MATCH (i:Item) SET i.n = i.n + 1"
+	const batch = "CALL () { CREATE (:Batch) } IN TRANSACTIONS "
 	var runs int64
 	for _, m := range c.members {
 		d := c.driver("bolt", m)
@@ -51,14 +52,19 @@ func TestBulkTransactionsCommitBesideSteadyWriters(t *testing.T) {
 			bulk,
 			bulk + " RETURN i.n", // more rows than the driver pulls at once
 			"CALL () { " + bulk + " } IN TRANSACTIONS",
+			batch + bulk,
+			batch + bulk + " RETURN i.n ORDER BY i.n",
 		} {
 			if _, _, err := c.autoCommit(d, query); err != nil {
 				t.Fatalf("%s at %s: %v", query, m.cfg.Name, err)
 			}
 			runs++
 		}
-		c.run(d, bulk+" RETURN sum(i.n)", nil) // its result differs each time, so only the driver can retry it
+		c.run(d, bulk+" RETURN sum(i.n)", nil) // its result differs each time, so the server can retry it only early
 		runs++
+	}
+	if got := c.value(leader, "MATCH (b:Batch) RETURN count(b)"); got != int64(4) {
+		t.Errorf("%v batches were committed for 4 statements", got)
 	}
 	stopInserts()
 	want := fmt.Sprint([][]any{{runs}, {runs + stopUpdates()}})
@@ -98,5 +104,60 @@ func TestARetriedReadModifyWriteCommitsBesideAHotWriter(t *testing.T) {
 		if err := attempt(); err != nil {
 			t.Errorf("the retry: %v", err)
 		}
+	}
+}
+
+func TestSmallUpdatesThatDriversDoNotRetryCommitBesideAHotWriter(t *testing.T) {
+	t.Parallel()
+	c := startCluster(t, "eu", "eu")
+	leader := c.driver("bolt", c.members[0])
+	c.run(leader, "CREATE (:Counter {n: 0})", nil)
+	const increment = "MATCH (c:Counter) SET c.n = c.n + 1"
+	stop := c.writeSteadily(leader, increment)
+	defer stop()
+	var runs int64
+	for _, m := range c.members {
+		d := c.driver("bolt", m)
+		eventually(t, time.Minute, "the counter is replicated", func() bool {
+			return c.value(d, "MATCH (c:Counter) RETURN count(c)") == int64(1)
+		})
+		for query, want := range map[string]int{
+			increment + " WITH c UNWIND range(1, 2500) AS i RETURN c.n":                                    2500, // pulled in parts
+			"CALL () { CREATE (:Batch) } IN TRANSACTIONS " + increment + " RETURN c.n, COUNT { (:Batch) }": 1,
+		} {
+			for range 5 {
+				rows, summary, err := c.autoCommit(d, query)
+				if err != nil || len(rows) != want || summary.Counters().PropertiesSet() != 1 {
+					t.Fatalf("%s at %s: %d rows, %v", query, m.cfg.Name, len(rows), err)
+				}
+				runs++
+			}
+		}
+	}
+	if want, got := runs+stop(), c.value(leader, "MATCH (c:Counter) RETURN c.n"); got != want {
+		t.Errorf("the counter is %v after %d increments", got, want)
+	}
+}
+
+func TestAnOutdatedBulkStatementRunsAgainBeforeItsResultIsSent(t *testing.T) {
+	t.Parallel()
+	c := startCluster(t, "eu")
+	d := c.driver("bolt", c.members[0])
+	c.run(d, "UNWIND range(1, 3000) AS id CREATE (:Item {n: 0})", nil)
+	for i, returned := range []string{"", " RETURN count(*)"} {
+		tx := c.begin(d)
+		if _, err := c.in(tx, "CREATE (:Run)"); err != nil { // takes the snapshot
+			t.Fatal(err)
+		}
+		c.run(d, "CREATE (:Item {n: $n})", map[string]any{"n": i})
+		if _, err := c.in(tx, "MATCH (i:Item) SET i.n = i.n + 1"+returned); err != nil {
+			t.Fatal(err)
+		}
+		if err := tx.Commit(t.Context()); err != nil {
+			t.Fatalf("the transaction needs the driver's retry: %v", err)
+		}
+	}
+	if got := fmt.Sprint(c.run(d, "RETURN COUNT { (:Item {n: 2}) }, COUNT { (:Run) }", nil)); got != "[[3002 2]]" {
+		t.Errorf("updated items and runs: %s", got)
 	}
 }

@@ -111,3 +111,19 @@ func TestConsistencyCheckFindsADivergedReplica(t *testing.T) {
 		t.Errorf("the metrics lack %s (%v)", want, err)
 	}
 }
+
+func TestARepeatedIdempotencyKeyIsReported(t *testing.T) {
+	t.Parallel()
+	c := startCluster(t, "eu")
+	session := c.driver("bolt", c.members[0]).NewSession(t.Context(), neo4j.SessionConfig{})
+	defer func() { _ = session.Close(t.Context()) }()
+	for want := range 2 {
+		r, err := session.Run(t.Context(), "CREATE (:N)", nil, neo4j.WithTxMetadata(map[string]any{"idempotencyKey": "k"}))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if summary, err := r.Consume(t.Context()); err != nil || len(summary.Notifications()) != want {
+			t.Errorf("run %d: %+v, %v", want+1, summary, err)
+		}
+	}
+}

@@ -83,8 +83,8 @@ func (ch *chain) buildFrom(i int, r *run, last sink, enough *errEnough) sink {
 	}
 	st := &ch.stages[i]
 	if st.renews {
-		rest := func() sink { return r.watched(st, ch.buildFrom(i+1, r, last, enough)) }
-		r.waiting = &renewed{eagerSink: eagerSink{rows: rowBuffer{r: r}, enough: enough}, rest: rest}
+		rest := func(last sink) sink { return r.watched(st, ch.buildFrom(i+1, r, last, enough)) }
+		r.waiting = &renewed{eagerSink: eagerSink{rows: rowBuffer{r: r}, enough: enough}, rest: rest, last: last, tail: st.tail}
 		return r.waiting
 	}
 	return st.build(r, r.watched(st, ch.buildFrom(i+1, r, last, enough)), enough)
@@ -99,6 +99,7 @@ type operator struct {
 	proj    *projection
 	sub     *queryPlan // of a subquery
 	renews  bool       // what follows sees another graph; build is nil
+	tail    bool       // with renews: what follows can be retried
 }
 
 // add appends a stage made from a clause.
@@ -251,14 +252,16 @@ func (c *compiler) clauses(q *ast.SingleQuery) *chain {
 			sub, st := c.callSubquery(cl)
 			c.add(ch, "Apply", cl, st).sub = sub
 			if t := cl.Transactions; t != nil && c.seesGraph(q.Clauses[i+1:], reported(t)...) {
-				c.add(ch, "Eager", cl, nil).renews = true
+				op := c.add(ch, "Eager", cl, nil)
+				op.renews, op.tail = true, c.isTail(q.Clauses[i+1:])
 				wrote = false
 			}
 		case *ast.CallProcedure:
 			s, sub := c.callProcedure(cl, q.Alone())
 			c.add(ch, "ProcedureCall", cl, s)
 			if q == c.outermost && c.procs[strings.ToLower(cl.Name.Value)].Batches && c.seesGraph(q.Clauses[i+1:], yielded(cl)...) {
-				c.add(ch, "Eager", cl, nil).renews = true
+				op := c.add(ch, "Eager", cl, nil)
+				op.renews, op.tail = true, c.isTail(q.Clauses[i+1:])
 				wrote = false
 			}
 			if sub != nil && i == len(q.Clauses)-1 {

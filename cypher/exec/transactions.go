@@ -126,11 +126,16 @@ func (c *compiler) seesGraph(tail []ast.Clause, plain ...string) bool {
 // then, over a graph that holds what they wrote.
 type renewed struct {
 	eagerSink
-	rest func() sink
+	rest func(last sink) sink
+	last sink
+	tail bool // what follows can be retried
 }
 
 func (s *renewed) done() error {
-	if err := s.renew(); err != nil {
+	if host, ok := s.rows.r.env.Host.(TailRetrier); ok && s.tail {
+		return s.runTail(host)
+	}
+	if err := s.renew(s.last); err != nil {
 		return err
 	}
 	return s.eagerSink.done()
@@ -138,13 +143,13 @@ func (s *renewed) done() error {
 
 // fail hands on the rows at hand when a later batch has failed: theirs are committed.
 func (s *renewed) fail() {
-	if s.renew() == nil {
+	if s.renew(s.last) == nil {
 		_ = s.rows.each(s.next.push) // the error at hand is the first one
 	}
 }
 
 // renew makes what follows.
-func (s *renewed) renew() error {
+func (s *renewed) renew(last sink) error {
 	r := s.rows.r
 	r.waiting = nil
 	g, err := r.env.Host.Renew()
@@ -153,7 +158,7 @@ func (s *renewed) renew() error {
 	}
 	r.graph, r.env.Graph = g, g
 	r.schema, r.free, r.instances, r.keys, r.plans = nil, nil, nil, nil, nil
-	s.next = s.rest()
+	s.next = s.rest(last)
 	return nil
 }
 

@@ -149,6 +149,8 @@ func (c *Contender) Protect(ctx context.Context, leader Leader, a Attempt) bool 
 	if rerun {
 		c.Lost(a)
 		c.Reserve(ctx, leader)
+	} else {
+		c.losses++
 	}
 	return false
 }

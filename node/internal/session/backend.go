@@ -146,6 +146,8 @@ type tx struct {
 	contender    contention.Contender // its conflicts and its reservation
 	identity     contention.Identity  // of an explicit one, by which its retry is recognised
 	innerRetries contention.Retries   // its inner transactions that met a conflict
+	tailAttempts int                  // of the clauses after those; 0 if they cannot be retried
+	duplicate    bool                 // its idempotency key was committed before
 }
 
 // begin starts a transaction: bookmarks first, then the snapshot. It ends with ctx.
@@ -479,6 +481,7 @@ func (t *tx) commitIn(ctx context.Context) error {
 	t.span.commitTo = time.Since(t.span.began)
 	span.End(err)
 	w.End(nil)
+	t.duplicate = applied.Duplicate
 	if t.position = applied.Position; err == nil && t.led {
 		t.copy.Writers.Count(t.s.region())
 	}

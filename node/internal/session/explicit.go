@@ -150,6 +150,8 @@ type txResult struct {
 	played *played
 	cursor *cypher.Cursor
 	span   telemetry.Span
+
+	validated bool
 }
 
 // execute begins the statement. Until the client has seen a row of it, it waits for
@@ -177,10 +179,18 @@ func (r *txResult) execute() error {
 func (r *txResult) fetch(limit int64, emit func([]graph.Value) error) (bool, error) {
 	for {
 		more, err := r.cursor.Fetch(limit, emit)
-		if !errors.Is(err, graphstore.ErrConflict) || r.cursor.Sent() > 0 {
+		if err == nil && !more {
+			err = r.validate()
+		}
+		switch {
+		case errors.Is(err, errOutdated):
+			err = r.rewind()
+		case errors.Is(err, graphstore.ErrConflict) && r.cursor.Sent() == 0:
+			err = r.t.again(err, r.played)
+		default:
 			return more, err
 		}
-		if err := r.t.again(err, r.played); err != nil {
+		if err != nil {
 			return false, err
 		}
 		r.cursor.Close()
@@ -206,6 +216,9 @@ func (r *txResult) Columns() []string { return r.cursor.Columns() }
 func (r *txResult) Fetch(_ context.Context, limit int64, emit func([]graph.Value) error) (bool, error) {
 	send := r.t.sending(emit)
 	more, err := r.fetch(limit, func(row []graph.Value) error {
+		if err := r.validate(); err != nil {
+			return err
+		}
 		if !r.t.history.lost {
 			r.t.store.Current(false)
 			r.t.history.show(r.played, row)

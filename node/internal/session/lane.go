@@ -340,7 +340,7 @@ func attemptTogether(batch []*job) error {
 	}
 	for _, j := range batch {
 		j.t.position = first.position
-		j.result.summary = summaryOf(j.cursor, j.t.def.Name, j.t.bookmark())
+		j.result.summary = j.t.commitSummary(j.cursor)
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -81,13 +82,12 @@ func (t *tx) commitInTurn(ctx context.Context, c *graphstore.Commit) (commit.App
 	}
 }
 
-// protect makes sure that a bulk update can commit before its client sees the first rows. Afterwards it could run again
+// protect makes sure that an update can commit before its client sees the first rows. Afterwards it could run again
 // only with the same rows, and drivers do not retry auto-commit statements.
 func (u *update) protect() (err error) {
 	t := u.t
 	for range replaysMax {
-		a := t.attempt()
-		if !a.Bulk() || !t.store.Written() || t.contender.Protect(t.ctx, t.copy.LeaderReservations(), a) {
+		if t.protect() {
 			break
 		}
 		t.n.Metrics.Reruns.WithLabelValues(t.def.Name).Inc()
@@ -100,6 +100,65 @@ func (u *update) protect() (err error) {
 		if u.result, t.open, err = t.carryOut(u.prepared, u.params); err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// protect reserves what the current attempt has read, and reports whether it can still commit as far as is known.
+func (t *tx) protect() bool {
+	return !t.store.Written() || t.contender.Protect(t.ctx, t.copy.LeaderReservations(), t.attempt())
+}
+
+// RetryTail implements exec.TailRetrier. Drivers retry explicit transactions themselves.
+func (h *host) RetryTail(err error) bool {
+	t := (*tx)(h)
+	switch {
+	case t.explicit() || t.store == nil || t.tailAttempts == 0 || t.tailAttempts > replaysMax:
+		return false
+	case retryable(err):
+		t.contender.Lost(t.attempt())
+		t.contender.Reserve(t.ctx, t.copy.LeaderReservations())
+	case err != nil || t.protect():
+		return false
+	}
+	t.n.Metrics.Reruns.WithLabelValues(t.def.Name).Inc()
+	t.store.Close()
+	t.store = nil
+	return true
+}
+
+// bulkChanges is the number of changes from which a statement of an explicit transaction is validated early.
+const bulkChanges = 500
+
+// errOutdated stops a statement that is to run again under the reservation it now holds.
+var errOutdated = errors.New("the statement is outdated")
+
+// validate asks the leader about a bulk update before its client sees any result. A conflict found only at the commit
+// is left to the driver if the result changes, and drivers pause for a second or more before they retry.
+func (r *txResult) validate() error {
+	t, c := r.t, r.cursor.Counters()
+	first := !r.validated
+	if r.validated = true; !first || t.history.lost || t.contender.Reserved() {
+		return nil
+	}
+	changes := c.NodesCreated + c.NodesDeleted + c.RelsCreated + c.RelsDeleted + c.PropertiesSet + c.LabelsAdded +
+		c.LabelsRemoved
+	// A batch of parameters has the same result when it runs again, as a rule, so it is spared the round trip.
+	if changes < max(bulkChanges, t.history.size) || t.copy.Store.Changed() <= t.store.Position().Index {
+		return nil
+	}
+	if !t.protect() {
+		return errOutdated
+	}
+	t.contender.Release() // this attempt waits for locks, whose owners must not wait for it
+	return nil
+}
+
+// rewind repeats the statements before r on a snapshot that the reservation protects.
+func (r *txResult) rewind() error {
+	r.t.n.Metrics.Reruns.WithLabelValues(r.t.def.Name).Inc()
+	if r.t.replay(r.played) != nil {
+		return cmp.Or(context.Cause(r.t.ctx), graphstore.ErrConflict)
 	}
 	return nil
 }

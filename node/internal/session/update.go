@@ -110,7 +110,7 @@ func (u *update) commit() (err error) {
 		err = t.commitAgain()
 	}
 	if err == nil {
-		u.result.summary = summaryOf(t.open, t.def.Name, t.bookmark())
+		u.result.summary = t.commitSummary(t.open)
 	}
 	return err
 }

@@ -1,0 +1,77 @@
+package exec
+
+import (
+	"slices"
+	"strings"
+
+	"graticule/cypher/ast"
+	"graticule/graph"
+)
+
+// TailRetrier is implemented by a Host that can retry a tail: the updating clauses after the last clause that commits
+// transactions of its own. The whole statement cannot run again, because those commits stay.
+type TailRetrier interface {
+	// RetryTail is called when the tail has run to its end or to err, and before any of its rows is sent. If the
+	// attempt cannot commit, it discards the attempt's writes and returns true; Renew then begins the next one.
+	RetryTail(err error) bool
+}
+
+// isTail reports whether clauses update the graph without committing transactions of their own.
+func (c *compiler) isTail(clauses []ast.Clause) bool {
+	commits := slices.ContainsFunc(clauses, func(cl ast.Clause) bool {
+		switch cl := cl.(type) {
+		case *ast.CallSubquery:
+			return cl.Transactions != nil
+		case *ast.CallProcedure:
+			p := c.procs[strings.ToLower(cl.Name.Value)]
+			return p != nil && p.Batches
+		}
+		return false
+	})
+	return !commits && c.isUpdating(&ast.Query{Parts: []*ast.SingleQuery{{Clauses: clauses}}})
+}
+
+// heldRows keeps the output of an attempt.
+type heldRows struct{ rowBuffer }
+
+func (h *heldRows) push(f frame) error { return h.add(f) }
+func (h *heldRows) done() error        { return nil }
+
+// runTail runs what follows until the host accepts an attempt, and passes on only that attempt's rows.
+func (s *renewed) runTail(host TailRetrier) error {
+	r := s.rows.r
+	out := &heldRows{rowBuffer{r: r}}
+	defer out.close()
+	defer s.rows.close()
+	counters, warnings := r.counters, r.warnings
+	err := s.attemptTail(out)
+	for host.RetryTail(err) {
+		out.close()
+		r.counters, r.warnings = counters, warnings
+		r.standing, r.arrivals, r.limits = nil, nil, nil
+		r.labelWords, r.keyList = nil, graph.Null // new names may get other ids
+		err = s.attemptTail(out)
+	}
+	if sent := out.each(s.last.push); err == nil && sent != error(s.enough) {
+		err = sent
+	}
+	if err != nil {
+		return err
+	}
+	return s.last.done()
+}
+
+func (s *renewed) attemptTail(out sink) error {
+	if err := s.renew(out); err != nil {
+		return err
+	}
+	var row frame // operators write into their input, which the next attempt needs unchanged
+	err := s.rows.each(func(f frame) error {
+		row = append(row[:0], f...)
+		return s.next.push(row)
+	})
+	if err != nil && err != error(s.enough) {
+		return err
+	}
+	return s.next.done()
+}
