@@ -120,7 +120,12 @@ func Open(cfg Config) (*Store, error) {
 }
 
 func (s *Store) open() error {
-	db, err := pebble.Open(s.cfg.Dir, s.options())
+	o := s.options()
+	// The default scheduler wakes ten times a second to see whether more compactions may run at once. Here the limit
+	// is always one, so the end of a compaction is the only moment at which a waiting one can start.
+	o.CompactionConcurrencyRange = func() (lower, upper int) { return 1, 1 }
+	o.Experimental.CompactionScheduler = pebble.NewConcurrencyLimitSchedulerWithNoPeriodicGrantingForTest()
+	db, err := pebble.Open(s.cfg.Dir, o)
 	if err != nil {
 		return fmt.Errorf("open store: %w", err)
 	}
