@@ -27,7 +27,7 @@ func (t *Telemetry) Retain(name, traceparent string, began time.Time, failed boo
 	if failed {
 		why, limit = "failed", &t.failedQuota
 	}
-	if !limit.take(time.Now()) {
+	if !limit.take(time.Now(), retainedPerSecond) {
 		return Span{}
 	}
 	ctx := context.Background()
@@ -47,19 +47,19 @@ func (s Span) Phase(name string, began, ended time.Time) {
 	}
 }
 
-// quota admits retainedPerSecond events in each second.
+// quota admits a number of events in each second.
 type quota struct {
 	mu     sync.Mutex
 	second int64
 	used   int
 }
 
-func (q *quota) take(now time.Time) bool {
+func (q *quota) take(now time.Time, limit int) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if now.Unix() != q.second {
 		q.second, q.used = now.Unix(), 0
 	}
 	q.used++
-	return q.used <= retainedPerSecond
+	return q.used <= limit
 }

@@ -108,3 +108,22 @@ func TestLatencyByInterval(t *testing.T) {
 		}
 	})
 }
+
+func TestOnlyTheDefaultSamplerIsCapped(t *testing.T) {
+	for sampler, capped := range map[string]bool{"": true, "traceidratio": false} {
+		synctest.Test(t, func(t *testing.T) { // all in one second
+			tel, n := open(t, "OTEL_TRACES_SAMPLER", sampler, "OTEL_TRACES_SAMPLER_ARG", "0.02"), 0
+			for range 20_000 {
+				if _, span := tel.Root(t.Context(), "bolt.run", ""); span.Sampled() {
+					n++
+				}
+			}
+			if n < quietPerSecond || (n == quietPerSecond) != capped {
+				t.Errorf("sampler %q took %d of 20,000", sampler, n)
+			}
+			if _, span := tel.Root(t.Context(), "bolt.run", sampled); capped && !span.Sampled() {
+				t.Error("a client's decision fell under the cap")
+			}
+		})
+	}
+}

@@ -21,6 +21,9 @@ import (
 // quietShare is the share of commits that the buffer gets when no collector is configured.
 const quietShare = 0.02
 
+// quietPerSecond caps that share. At higher rates traces would leave the buffer before anyone could open them.
+const quietPerSecond = 50
+
 // Config says whose spans these are.
 type Config struct {
 	Server, Name, Region, Zone, Version string
@@ -52,6 +55,7 @@ type Telemetry struct {
 
 	local                  trace.Tracer // writes to the buffer only
 	slowQuota, failedQuota quota
+	quietQuota             *quota // nil if a sampler or a collector is configured
 }
 
 // New sets tracing up from the environment: OTEL_TRACES_EXPORTER (otlp, console or none),
@@ -68,6 +72,9 @@ func New(ctx context.Context, cfg Config) (*Telemetry, error) {
 	t.buffer.slow = cmp.Or(cfg.SlowThreshold, DefaultSlowThreshold)
 	res, exporters := e.resource(ctx, cfg), e.exporters(ctx)
 	t.share, t.parent = e.sampler(len(exporters) > 0)
+	if len(exporters) == 0 && env("OTEL_TRACES_SAMPLER") == "" {
+		t.quietQuota = &quota{}
+	}
 
 	options := []sdktrace.TracerProviderOption{sdktrace.WithResource(res), sdktrace.WithSampler(sdktrace.AlwaysSample()), sdktrace.WithSpanProcessor(t.buffer)}
 	t.local = sdktrace.NewTracerProvider(options...).Tracer("graticule")
@@ -114,6 +121,7 @@ func (t *Telemetry) Root(ctx context.Context, name, traceparent string) (context
 	switch {
 	case !joined:
 		sampled = t.share >= 1 || t.share > 0 && rand.Float64() < t.share
+		sampled = sampled && (t.quietQuota == nil || t.quietQuota.take(time.Now(), quietPerSecond))
 	case t.parent:
 		sampled = remote.IsSampled()
 	default: // by trace id, so that all transactions of one trace get the same decision
