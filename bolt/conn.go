@@ -100,6 +100,7 @@ type conn struct {
 	ctx      context.Context // of all work until the next RESET
 	decoder  packstream.Decoder
 	answer   graph.Map // being made
+	extra    graph.Map // of the RUN or PULL being handled
 	state    state
 	session  Session
 	options  packstream.Options

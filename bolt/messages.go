@@ -85,7 +85,7 @@ func (c *conn) handle(parent context.Context, msg []byte) {
 	case msgRun:
 		err = c.runQuery(ctx, d)
 	case msgPull, msgDiscard:
-		if m := d.Map(); d.Err == nil {
+		if m := d.MapInto(&c.extra); d.Err == nil {
 			err = c.pull(ctx, m, tag == msgDiscard)
 		}
 	}
@@ -382,7 +382,7 @@ func (c *conn) runQuery(ctx context.Context, d *packstream.Decoder) error {
 	d.In("statement")
 	params := d.Map()
 	d.In("params")
-	extra := d.Map()
+	extra := d.MapInto(&c.extra)
 	d.In("metadata")
 	if d.Err != nil {
 		return nil

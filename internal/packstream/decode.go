@@ -30,8 +30,9 @@ type Decoder struct {
 	// error becomes Err. May be nil.
 	Room func(bytes int64) error
 
-	made  int64 // bytes of lists and maps since Room was asked
-	named bool  // Err names the field
+	made  int64      // bytes of lists and maps since Room was asked
+	named bool       // Err names the field
+	reuse *graph.Map // takes the next map that is read
 }
 
 // roomStep is how many bytes of lists and maps are made between two questions for room.
@@ -139,6 +140,15 @@ func (d *Decoder) Map() *graph.Map {
 	return &graph.Map{}
 }
 
+// MapInto is Map for a caller that is done with the result before it passes m again. Nested values are its own to keep.
+func (d *Decoder) MapInto(m *graph.Map) *graph.Map {
+	m.Clear()
+	d.reuse = m
+	out := d.Map()
+	d.reuse = nil
+	return out
+}
+
 // typeNames are PackStream's names of what is no structure.
 var typeNames = map[graph.Kind]string{
 	graph.KindNull: "NONE", graph.KindBool: "BOOLEAN", graph.KindInt: "INT", graph.KindFloat: "FLOAT", graph.KindBytes: "BYTES", graph.KindString: "STRING",
@@ -243,7 +253,10 @@ func (d *Decoder) dict(n, depth int) graph.Value {
 	if d.room(n, 48); d.Err != nil {
 		return graph.Null
 	}
-	m := graph.NewMap(min(n, trusted))
+	m := d.reuse
+	if d.reuse = nil; m == nil {
+		m = graph.NewMap(min(n, trusted))
+	}
 	for range n {
 		k := d.value(depth + 1)
 		if k.Kind() != graph.KindString {

@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"graticule/bolt"
 	"graticule/catalog"
 	"graticule/cypher"
@@ -58,6 +60,9 @@ type session struct {
 	origin   *proxy.Request // what that server asked for
 
 	oneReply bool // its result goes to another server in one message
+
+	latencies   prometheus.Observer
+	latenciesOf context.Context // the life of a replica, which an idle session must not keep in memory
 }
 
 // Logon checks the credentials.
@@ -300,7 +305,9 @@ func (t *tx) snapshotIn(ctx context.Context, noWait bool) error {
 		return err
 	}
 	var err error
-	t.attemptBegan = time.Now()
+	if t.write {
+		t.attemptBegan = time.Now()
+	}
 	t.store, err = t.copy.Store.Begin(ctx, t.storeConfig(noWait))
 	return err
 }
@@ -351,7 +358,7 @@ func (t *tx) execute(p *cypher.Prepared, params *graph.Map, now time.Time) (*cyp
 	if err := t.mayRun(p); err != nil {
 		return nil, err
 	}
-	t.current.Store(&statement{id: t.n.queries.Add(1), text: p.Source(), params: params, began: time.Now()})
+	t.current.Store(&statement{id: t.n.queries.Add(1), text: p.Source(), params: params, began: now})
 	imports := t.n.Config.Imports
 	imports.Refused, imports.Denied = t.grants.MayLoad(), t.grants.Set.DeniedNetworks()
 	env := cypher.Env{

@@ -4,6 +4,8 @@ import (
 	"context"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"graticule/cypher"
 	"graticule/cypher/parser"
 	"graticule/graph"
@@ -51,12 +53,24 @@ func traceparent(metadata *graph.Map) string {
 // ran measures a statement that has ended.
 func (t *tx) ran(p *cypher.Prepared, began time.Time, rows int64) {
 	took := time.Since(began)
-	if histogram := t.n.Metrics.Statements.WithLabelValues(t.def.Name); t.span.Sampled() {
+	if histogram := t.latencies(); t.span.Sampled() {
 		observe.Latency(t.ctx, histogram, took)
 	} else {
 		histogram.Observe(took.Seconds())
 	}
 	t.count(p, took, rows, t.failure != nil)
+}
+
+// latencies returns the statement histogram of the transaction's database. A series lasts as long as the local replica,
+// so the session looks it up once for each.
+func (t *tx) latencies() prometheus.Observer {
+	if t.copy == nil {
+		return t.n.Metrics.Statements.WithLabelValues(t.def.Name)
+	}
+	if s := t.s; s.latenciesOf != t.copy.Life {
+		s.latenciesOf, s.latencies = t.copy.Life, t.n.Metrics.Statements.WithLabelValues(t.def.Name)
+	}
+	return t.s.latencies
 }
 
 // count adds an execution to the statement statistics.
