@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"graticule/internal/idle"
 )
 
 // heldLook is how often a member that holds a pre-vote back looks whether it
@@ -178,7 +180,7 @@ func (g *Group) watchLeader() {
 	defer g.wg.Done()
 	timer := time.NewTimer(silenceMax(g.cfg.RTT))
 	defer timer.Stop()
-	look := time.NewTicker(distanceLook)
+	look := time.NewTimer(idle.UntilTick(distanceLook))
 	defer look.Stop()
 	var far farthest
 	for {
@@ -186,6 +188,7 @@ func (g *Group) watchLeader() {
 		case <-g.stop:
 			return
 		case <-look.C:
+			look.Reset(idle.UntilTick(distanceLook))
 			if g.cfg.Distance != nil {
 				g.retime(far.see(g.cfg.Distance(), time.Now()))
 			}
@@ -193,7 +196,7 @@ func (g *Group) watchLeader() {
 		case <-timer.C:
 		}
 		silence := silenceMax(g.elector.distance())
-		wait := silence
+		wait := idle.UntilTick(heartbeatTimeout(0))
 		if _, leader := g.raft.LeaderWithID(); leader != "" && g.raft.State() == raft.Follower {
 			if wait = silence - time.Since(g.raft.LastContact()); wait <= 0 {
 				g.lookNow()
