@@ -52,7 +52,7 @@ func run(o options, names []string, timeout time.Duration) (err error) {
 	scenarios := map[string]func(context.Context, options) error{
 		"history": checkHistory, "reads": checkReads, "slow-copy": checkSlowCopy, "catch-up": checkCatchUp,
 		"region-loss": checkRegionLoss, "churn": checkChurn,
-		"relay": checkRelay,
+		"relay": checkRelay, "local-load": checkLocalLoad,
 	}
 	if len(names) == 0 {
 		return errors.New("name a scenario; see docs/fault-testing.md")

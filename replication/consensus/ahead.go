@@ -131,7 +131,11 @@ func (t guardedTransport) guard(args *raft.AppendEntriesRequest) {
 // AppendEntries sends entries and waits for the answer.
 func (t guardedTransport) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	t.guard(args)
-	return t.elector.AppendEntries(id, target, args, resp)
+	err := t.elector.AppendEntries(id, target, args, resp)
+	if err == nil && !resp.Success && resp.LastLog == 0 && resp.Term == args.Term && args.PrevLogEntry > 0 {
+		resp.LastLog = t.followers.g.adoptState(target, args)
+	}
+	return err
 }
 
 // AppendEntriesPipeline opens a way for entries whose answers are not waited for.

@@ -49,6 +49,13 @@ type Config struct {
 	// where nobody confirms.
 	Term func(ctx context.Context, server string) (uint64, error)
 
+	// AppliedAt asks another member for the index that its state machine has applied; 0 means unknown. With it a new
+	// member that was fed before is not sent those entries again. It may be nil.
+	AppliedAt func(ctx context.Context, server string) uint64
+
+	// Joining marks a new member whose state was loaded beforehand. Like an empty one it reports Copying until it votes.
+	Joining bool
+
 	// Level returns the cluster's format level; nil means 1. Interrupted snapshots resume from level 2 on.
 	Level func() replication.FormatLevel
 	// LogBytes is by how much the log grows between two snapshots, and how much of it is kept behind one, unless a
@@ -143,7 +150,7 @@ func Open(cfg Config) (*Group, error) {
 		g.resumedAt = known.state.Index
 	}
 	g.installer.g, g.installer.turn = g, make(chan struct{}, 1)
-	g.installer.joining.Store(cfg.Machine.Applied().Index == 0)
+	g.installer.joining.Store(cfg.Joining || cfg.Machine.Applied().Index == 0)
 	g.compactor.g, g.compactor.due = g, make(chan struct{}, 1)
 	if err := g.compactor.resume(snaps); err != nil {
 		return nil, fmt.Errorf("resume raft group %s: %w", cfg.Group, err)
@@ -159,23 +166,26 @@ func Open(cfg Config) (*Group, error) {
 	rc.CommitTimeout = commitTick
 	rc.MaxAppendEntries = entriesAtOnce(cfg.RTT)
 	rc.BatchApplyCh = true
+	rc.NoLegacyTelemetry = true
 	rc.SnapshotThreshold, rc.TrailingLogs = snapshotThreshold, cfg.trailing
 	rc.NoSnapshotRestoreOnStart = true
 	g.elector = newElector(g.wire, cfg)
 	g.wire.admit = func(m raft.RPC) bool {
 		if q, ok := m.Command.(*raft.AppendEntriesRequest); ok {
+			g.installer.sawAppend(q)
 			log.skipCompacted(q)
 		}
 		return g.elector.admit(m)
 	}
 	g.wire.amend = g.goBack
+	g.snapshots = known
 	member, err := raft.NewRaft(rc, g.fsm, observedLog{log, g}, log, known, guardedTransport{g.elector, log, &g.followers})
 	if err != nil {
 		g.elector.stop()
 		g.wire.Close()
 		return nil, fmt.Errorf("start raft group %s: %w", cfg.Group, err)
 	}
-	g.raft, g.snapshots = member, known
+	g.raft = member
 	known.started.Store(true)
 	g.fsm.applied.Advance(cfg.Machine.Applied().Index)
 	g.elector.raft.Store(g.raft)

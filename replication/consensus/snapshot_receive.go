@@ -24,6 +24,7 @@ type installer struct {
 	ready   atomic.Pointer[raft.SnapshotMeta] // what is staged, while raft installs it
 	cleaned atomic.Bool                       // the staging folder is known to be gone
 	joining atomic.Bool                       // this member began empty and has not caught up yet
+	target  atomic.Uint64                     // what was committed when it began to join
 	copying transfer.Tracker
 }
 
@@ -31,14 +32,24 @@ type installer struct {
 // no vote yet.
 func (g *Group) Copying() replication.CopyProgress {
 	i := &g.installer
-	if i.joining.Load() && slices.Contains(g.Voters(), g.cfg.Server) {
+	applied, target := g.Committed(), max(i.target.Load(), 1)
+	// An old part of the log may name this server as a voter of that time.
+	if i.joining.Load() && g.raft.LastIndex() >= i.target.Load() && slices.Contains(g.Voters(), g.cfg.Server) {
 		i.joining.Store(false)
 	}
 	p := i.copying.Progress()
-	if !p.Active && i.joining.Load() && g.Committed() > 0 {
-		return replication.CopyProgress{Active: true, Bytes: g.compactor.appended.Load()}
+	if !p.Active && i.joining.Load() && applied > 0 {
+		percent := int(min(100, 100*applied/target))
+		return replication.CopyProgress{Active: true, Bytes: g.compactor.appended.Load(), Percent: percent}
 	}
 	return p
+}
+
+// sawAppend notes the commit index of the leader's first append, which is aimed at the end of its log.
+func (i *installer) sawAppend(q *raft.AppendEntriesRequest) {
+	if i.joining.Load() {
+		i.target.CompareAndSwap(0, q.LeaderCommitIndex)
+	}
 }
 
 func (i *installer) staging() string { return filepath.Join(i.g.cfg.Dir, "staging") }

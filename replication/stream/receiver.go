@@ -93,6 +93,9 @@ func (r *Receiver) Run(ctx context.Context) {
 
 func (r *Receiver) staging() string { return filepath.Join(r.Dir, "incoming") }
 
+// DiscardStaged removes the partial checkpoint that a Receiver with this Dir may have left.
+func DiscardStaged(dir string) error { return os.RemoveAll((&Receiver{Dir: dir}).staging()) }
+
 // Interrupted reports whether part of a checkpoint is staged, perhaps from before a restart.
 func (r *Receiver) Interrupted() bool {
 	files, _ := os.ReadDir(r.staging())

@@ -82,7 +82,7 @@ func (n *Set) HaltSecondary(name string, on bool) ([][]graph.Value, error) {
 		return nil, status.New(status.DatabaseNotFound, "22N51", "Database '%s' does not exist.", name)
 	}
 	d := n.Get(def.ID)
-	if d == nil || d.Feed == nil {
+	if d == nil || d.role != "secondary" {
 		return nil, status.New(status.ProcedureCallFailed, "50N42", "Database '%s' has no secondary on this server. Connect by bolt:// to a server that has one.", name)
 	}
 	d.halt.set(on)

@@ -48,7 +48,8 @@ type Replica struct {
 	stop  context.CancelFunc
 	wg    sync.WaitGroup
 
-	upstream atomic.Pointer[feedConn] // the latest feed from a primary
+	upstream  atomic.Pointer[feedConn] // the latest feed from a primary
+	preloaded atomic.Bool              // see preload
 
 	origin    [16]byte           // of this server's commits: its id
 	Retries   contention.Retries // explicit transactions that failed with one
@@ -120,6 +121,7 @@ func (n *Set) Open(ctx context.Context, group *errgroup.Group, work context.Cont
 			case <-changed:
 			case <-again:
 			case <-n.quarantined:
+			case <-n.preloaded:
 			}
 			s, changed = n.Catalog.State()
 			soon = n.reconcile(placing, s)
@@ -132,7 +134,7 @@ func (n *Set) Open(ctx context.Context, group *errgroup.Group, work context.Cont
 	}, nil
 }
 
-func (n *Set) openDatabase(ctx context.Context, def catalog.Database) (*Replica, error) {
+func (n *Set) openDatabase(ctx context.Context, def catalog.Database, preloaded bool) (*Replica, error) {
 	origin, err := local.OriginOf(n.ID)
 	if err != nil {
 		return nil, err
@@ -171,16 +173,26 @@ func (n *Set) openDatabase(ctx context.Context, def catalog.Database) (*Replica,
 	d.IDs = graphstore.NewLeasedIDs(d.lease)
 	ctx, d.stop = context.WithCancel(ctx)
 	d.Life = ctx
-	if d.role == "secondary" {
+	if !preloaded && d.role == "primary" && store.Applied().Index == 0 && n.shouldPreload(ctx, &def) {
+		d.role = rolePreloading
+	}
+	if d.role != "primary" {
 		d.Feed = &stream.Receiver{Machine: store, Dir: dir, Logger: n.Log.With("database", def.Name), Level: n.FormatLevel, Dial: d.dialFeed, Applied: d.received, Room: n.Room}
 		d.wg.Add(1)
 		go func() {
 			defer d.wg.Done()
-			d.Feed.Run(ctx)
+			if d.role == rolePreloading {
+				d.preload(ctx)
+			} else {
+				d.Feed.Run(ctx)
+			}
 		}()
 		return d, nil
 	}
 	member := consensus.Config{Group: def.ID, Server: n.ID, Log: n.Logs, Dir: n.Path("databases", def.ID, "snapshots"), Machine: store, Network: n.Peers.RaftNetwork(def.ID), Heartbeats: n.Heartbeats, RTT: n.Peers.WorstRTT(), Distance: n.Peers.WorstRTT, Logger: n.Log.With("database", def.Name), Ready: func() { n.announceLead(def.ID) }, Observe: d.observe, Term: d.termOf, Level: n.FormatLevel, LogBytes: n.Config.RaftLogBytes}
+	member.Joining = preloaded
+	member.AppliedAt = func(ctx context.Context, server string) uint64 { return d.statusAt(ctx, server).Applied }
+	_ = stream.DiscardStaged(dir) // only wasted space; the next start tries again
 	founds := slices.Contains(def.Founders, n.ID)
 	if founds && def.Seeder == n.ID {
 		err = n.foundSeeded(member, def.Founders)
@@ -441,6 +453,7 @@ func (d *Replica) commitThere(ctx context.Context, leader string, c *graphstore.
 // Init prepares an empty set.
 func (n *Set) Init() {
 	n.databases, n.closing, n.unopened = map[string]*Replica{}, map[string]Status{}, map[string]string{}
+	n.preloaded = make(chan struct{}, 1)
 	n.roomed, n.quarantined = make(chan struct{}, 1), make(chan struct{}, 1)
 }
 

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"graticule/catalog"
+	"graticule/internal/idle"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
 )
@@ -31,6 +32,7 @@ func (n *Set) reconcile(ctx context.Context, s *catalog.State) (again bool) {
 		case d.Offline:
 			n.closeCopy(d.ID)
 		case have != nil && have.role == role:
+		case have != nil && have.role == rolePreloading && role == "primary" && !have.preloaded.Load():
 		case have != nil && have.role == "primary":
 			if n.isMember(ctx, d, have) {
 				again = true
@@ -42,7 +44,7 @@ func (n *Set) reconcile(ctx context.Context, s *catalog.State) (again bool) {
 			n.dropCopy(d)
 		case have != nil: // a secondary that becomes a primary goes on from what it has
 			n.closeCopy(d.ID)
-			n.openCopy(ctx, d)
+			n.openReplica(ctx, d, have.role == rolePreloading)
 		case role != "":
 			n.openCopy(ctx, d)
 		case n.holdsFiles(d.ID): // moved away while this server was down
@@ -111,11 +113,13 @@ func (n *Set) MembersOf(ctx context.Context, d *catalog.Database) []string {
 	return nil
 }
 
-func (n *Set) openCopy(ctx context.Context, d *catalog.Database) {
+func (n *Set) openCopy(ctx context.Context, d *catalog.Database) { n.openReplica(ctx, d, false) }
+
+func (n *Set) openReplica(ctx context.Context, d *catalog.Database, preloaded bool) {
 	if d.Role(n.ID) == "" && !n.Logs.Holds(d.ID) {
 		return
 	}
-	c, err := n.openDatabase(ctx, *d)
+	c, err := n.openDatabase(ctx, *d, preloaded)
 	n.mu.Lock()
 	before := n.unopened[d.ID]
 	if delete(n.unopened, d.ID); err != nil {
@@ -170,7 +174,7 @@ func (n *Set) removeFiles(id string) {
 
 // tendMembers lets the leader bring the group's members to what the catalog wants.
 func (d *Replica) tendMembers(ctx context.Context) {
-	for local.Sleep(ctx, local.LookAgain) {
+	for local.Sleep(ctx, idle.UntilTick(local.LookAgain)) {
 		if _, ready := d.Group.LeaderReady(); !ready {
 			continue
 		}
@@ -196,6 +200,9 @@ func (d *Replica) tendOnce(ctx context.Context, s *catalog.State, wanted []strin
 		case slices.Contains(voters, id):
 			continue
 		case !slices.Contains(members, id):
+			if d.statusAt(ctx, id).Preloading {
+				break
+			}
 			if err := d.Group.AddLearner(id); err != nil {
 				return err
 			}

@@ -23,6 +23,7 @@ type Set struct {
 	roomed         chan struct{} // signals that room was lost or found
 	stopped        sync.Map      // why replicas stopped applying their log, by database id: error
 	quarantined    chan struct{} // signals a new entry of stopped
+	preloaded      chan struct{} // signals that a replica has finished preloading
 	givenUp        sync.Map      // ids of databases whose files here may be replaced when they cannot be opened
 
 	mu        sync.Mutex

@@ -22,6 +22,8 @@ type Status struct {
 	Voters []string `json:"voters,omitempty"` // of the group, from its leader
 
 	Copying replication.CopyProgress `json:"copying,omitzero"`
+	// Preloading is set by a new primary that loads from its region, and cannot join the group yet.
+	Preloading bool `json:"preloading,omitempty"`
 
 	// Unopened says, beside the system database, which copies could not be opened, and why.
 	Unopened map[string]string `json:"unopened,omitempty"`
@@ -40,7 +42,7 @@ func (n *Set) LocalStatus() map[string]Status {
 		} else if s.Applied == 0 || !d.Store.IndexesLoaded() {
 			s.Status = "starting"
 		}
-		if state.ByID(id).Role(n.ID) != d.role {
+		if s.Preloading = d.role == rolePreloading; !s.Preloading && state.ByID(id).Role(n.ID) != d.role {
 			s.Status = "deallocating"
 		}
 		if d.Group != nil {

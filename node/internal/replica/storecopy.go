@@ -21,7 +21,11 @@ func (d *Replica) Copying() replication.CopyProgress {
 	if d.Group != nil {
 		return d.Group.Copying()
 	}
-	return d.Feed.Copying()
+	p := d.Feed.Copying()
+	if !p.Active && d.role == rolePreloading && d.Store.Applied().Index > 0 { // it is about to be reopened
+		return replication.CopyProgress{Active: true, Percent: 100}
+	}
+	return p
 }
 
 // loaded reports whether this replica has a state to serve reads from.

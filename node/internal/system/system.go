@@ -282,9 +282,17 @@ func (n *Database) EnablesFree(s *catalog.State) bool {
 	return n.Config.AutoEnable
 }
 
-// dialSystem opens a feed of the system database from any voter.
+// dialSystem opens a feed of the system database from a voter, if possible one in this region.
 func (n *Database) dialSystem(ctx context.Context) (net.Conn, error) {
+	var near, far []string
 	for _, id := range n.LeaderCandidates() {
+		if m, _ := n.Members.Topology().Member(id); near == nil && m.Region == n.Config.Region && n.knowsLeader(ctx, id) {
+			near = append(near, id)
+		} else {
+			far = append(far, id)
+		}
+	}
+	for _, id := range append(near, far...) {
 		var votes bool
 		if err := n.Peers.Call(ctx, id, peer.Request{Op: "votes"}, &votes); errors.Is(err, catalog.ErrServerDropped) {
 			n.Dropped.Store(true)
@@ -302,6 +310,14 @@ func (n *Database) dialSystem(ctx context.Context) (net.Conn, error) {
 		}
 	}
 	return nil, failure.ErrNoAnswer
+}
+
+// knowsLeader reports whether another server hears from the leader of the system database.
+func (n *Database) knowsLeader(ctx context.Context, server string) bool {
+	ctx, cancel := context.WithTimeout(ctx, local.StatusTimeout)
+	defer cancel()
+	var leader string
+	return n.Peers.Call(ctx, server, peer.Request{Op: "leader", Database: local.SystemGroup}, &leader) == nil && leader != ""
 }
 
 // Group returns this server's member of the system database's Raft group; nil when it follows a feed instead.
