@@ -12,7 +12,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
@@ -147,7 +146,10 @@ func checkCatchUp(ctx context.Context, o options) (err error) {
 		o.backup = filepath.Join(o.dir, "large.backup")
 	}
 	if _, err := os.Stat(o.backup); err != nil {
-		generate := func(c *cluster) error { return c.writeBackup(ctx, o.megabytes, o.backup) }
+		generate := func(c *cluster) error {
+			err := c.writeBackup(ctx, o.megabytes, o.backup)
+			return errors.Join(err, c.servers[0].kill(), os.RemoveAll(c.data(c.servers[0])))
+		}
 		if err := withCluster(ctx, o, spread(1), generate); err != nil {
 			return err
 		}
@@ -179,55 +181,67 @@ func (d demo) restore(ctx context.Context) error {
 		return err
 	}
 	began := time.Now()
-	for _, text := range []string{
-		"CREATE OR REPLACE DATABASE neo4j TOPOLOGY 3 PRIMARIES 0 SECONDARIES OPTIONS {seedURI: 'file://" + d.backup + "'}",
-		"CALL dbms.cluster.cordonServer('eu-west-2')",
-		"CALL dbms.cluster.cordonServer('us-east-2')",
-	} {
-		if _, err := query(ctx, d.driver, "system", text, nil); err != nil {
-			return err
-		}
+	create := "CREATE OR REPLACE DATABASE neo4j TOPOLOGY 3 PRIMARIES 0 SECONDARIES OPTIONS {seedURI: 'file://" + d.backup + "'}"
+	if _, err := query(ctx, d.driver, "system", create, nil); err != nil {
+		return err
 	}
 	err := awaitOnline(ctx, d.driver, "neo4j", 3, copyTimeout)
 	log.Printf("restored on three primaries in %.0f s", time.Since(began).Seconds())
 	return err
 }
 
-func (d demo) addSecondary(ctx context.Context) error {
-	if err := d.command("pause", "ap-south-1").Run(); err != nil { // or the secondary would load from its own region
-		return err
+// cordon calls cordonServer or uncordonServer. While they are cordoned, the near servers get no secondary and the paused
+// primary is not replaced.
+func (d demo) cordon(ctx context.Context, procedure string) (err error) {
+	for _, name := range []string{"eu-west-2", "us-east-2", "ap-south-1"} {
+		err = errors.Join(err, ensure(ctx, d.driver, "system", "CALL dbms.cluster."+procedure+"($name)", params{"name": name}))
 	}
+	return err
+}
+
+func (d demo) addSecondary(ctx context.Context) error {
 	if err := errors.Join(
-		ensure(ctx, d.driver, "neo4j", "CREATE (:Write)", nil), ensure(ctx, d.driver, "system", topology(3, 1), nil),
+		d.cordon(ctx, "cordonServer"),
+		d.command("pause", "ap-south-1").Run(), // or the secondary would load from its own region
+		ensure(ctx, d.driver, "neo4j", "CREATE (:Write)", nil),
 	); err != nil {
 		return err
 	}
 	w := newWorkers(ctx)
 	defer w.stop()
-	var commits, attempts, took atomic.Int64
+	var commits latencies
 	for range 4 {
 		w.repeat(20*time.Millisecond, func(ctx context.Context) error {
 			began := time.Now()
 			_, err := query(ctx, d.driver, "neo4j", "CREATE (:Write {data: $data})", params{"data": noise(200)})
-			attempts.Add(1)
-			took.Add(time.Since(began).Microseconds())
-			return countSuccess(&commits, err)
+			commits.add(time.Since(began), err)
+			return err
 		})
 	}
+	report := func(phase string) error {
+		rows, err := query(ctx, d.driver, "system", "CALL dbms.cluster.events() YIELD kind", nil)
+		rows = slices.DeleteFunc(rows, func(r *neo4j.Record) bool { return r.Values[0] != "election" })
+		log.Printf("%s: %s; %d elections so far", phase, commits.take(), len(rows))
+		return err
+	}
+	sleep(ctx, 10*time.Second) // for the latency without a copy
 	for _, step := range []func() error{
+		func() error { return ensure(ctx, d.driver, "system", topology(3, 1), nil) },
+		func() error { return report("before the copy") },
 		func() error { return d.measure(ctx, 1, 50) },
 		d.command("kill", "ap-south-2").Run,
 		d.command("start", "ap-south-2").Run,
 		func() error { return d.measure(ctx, 53, 100) },
+		func() error { return report("during the copy") },
 		d.command("resume", "ap-south-1").Run,
 		func() error { return awaitOnline(ctx, d.driver, "neo4j", 4, copyTimeout) },
+		func() error { return report("until it was online") },
+		func() error { return d.cordon(ctx, "uncordonServer") },
 	} {
 		if err := step(); err != nil {
 			return err
 		}
 	}
-	log.Printf("the secondary is online; %d of %d writes committed meanwhile, in %d ms on average",
-		commits.Load(), attempts.Load(), took.Load()/max(1, attempts.Load())/1000)
 	return compareHashes(ctx, d.driver, "neo4j", 4)
 }
 
