@@ -30,7 +30,7 @@ func (c *conn) chooseTimeout() time.Duration {
 	if c.info.RoutingContext == nil || c.server.cfg.FailoverTimeout == nil {
 		return receiveTimeout
 	}
-	timeout := c.server.cfg.FailoverTimeout().Truncate(time.Second)
+	timeout := c.server.cfg.FailoverTimeout(c.info).Truncate(time.Second)
 	if timeout <= 0 {
 		return receiveTimeout
 	}
@@ -132,7 +132,7 @@ func (c *conn) lookAfter() {
 			c.silent = now
 			left = c.noops
 			if c.atLeast(4, 1) { // older drivers take a NOOP for a message
-				go c.noop()
+				go c.noop(false)
 			}
 		}
 	}
@@ -140,15 +140,15 @@ func (c *conn) lookAfter() {
 	c.look.Reset(left)
 }
 
-// noop tells the client that its message is still being handled, unless rows or
+// noop tells the client that its message is still arriving or being handled, unless rows or
 // another NOOP are on their way.
-func (c *conn) noop() {
+func (c *conn) noop(arriving bool) {
 	if !c.writing.TryLock() {
 		return
 	}
 	defer c.writing.Unlock()
 	c.mu.Lock()
-	working := c.working && !c.ending && !c.torn
+	working := (c.working || arriving) && !c.ending && !c.torn
 	c.mu.Unlock()
 	if working {
 		c.allowWrite()
@@ -156,6 +156,21 @@ func (c *conn) noop() {
 			c.abandon(fmt.Errorf("the client has gone: %w", err)) // watch may wait for room and not see it
 		}
 	}
+}
+
+// noopWhileArriving keeps a driver with a short timeout waiting while buffers on the way still hold part of its message.
+// It takes and returns the time of the last NOOP, which is zero at first.
+func (c *conn) noopWhileArriving(last time.Time) time.Time {
+	c.mu.Lock()
+	interval := c.noops
+	c.mu.Unlock()
+	if !last.IsZero() {
+		if interval == noopInterval || time.Since(last) < interval || !c.atLeast(4, 1) {
+			return last
+		}
+		go c.noop(true)
+	}
+	return time.Now()
 }
 
 // watch reads messages ahead while one is handled. It gives br back with the
@@ -240,6 +255,7 @@ func (c *conn) endWatch() {
 
 // readMessage appends the chunks of one message to msg; empty chunks between messages are NOOPs.
 func (c *conn) readMessage(msg []byte) ([]byte, error) {
+	var signalled time.Time
 	for {
 		head, err := c.br.Peek(2)
 		if err != nil {
@@ -259,6 +275,9 @@ func (c *conn) readMessage(msg []byte) ([]byte, error) {
 			return msg, errors.New("a message is too large")
 		}
 		at := len(msg)
+		if at > 0 {
+			signalled = c.noopWhileArriving(signalled)
+		}
 		if room := c.server.cfg.Room; room != nil && at+n > cap(msg) && at+n > bodyKept {
 			if err := room(int64(2 * (at + n))); err != nil {
 				return c.refuse(n, err)

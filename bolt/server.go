@@ -41,7 +41,7 @@ type Config struct {
 	Together func() bool
 	// FailoverTimeout returns the silence after which a routing driver should give a new connection up.
 	// nil, or less than a second, means the default of all connections.
-	FailoverTimeout func() time.Duration
+	FailoverTimeout func(ConnInfo) time.Duration
 	Logger          *slog.Logger
 
 	HandshakeTimeout time.Duration // for a client to say what it speaks; default 5 s

@@ -302,8 +302,7 @@ func (n *Node) openBolt(group *errgroup.Group) (func(), error) {
 		state, _ := n.local.Catalog.State()
 		return state.Together() || n.sessions.Proxies()
 	}
-	failover := func() time.Duration { return n.now().Routing.FailoverTimeout }
-	s := bolt.NewServer(bolt.Config{Backend: n.sessions.Backend(), Agent: "Neo4j/" + local.Neo4jVersion, TLS: n.boltTLS.config(), TLSOnly: n.cfg.TLSOnly, Room: n.sessions.Memory.Room, Together: together, FailoverTimeout: failover, Logger: n.local.Log})
+	s := bolt.NewServer(bolt.Config{Backend: n.sessions.Backend(), Agent: "Neo4j/" + local.Neo4jVersion, TLS: n.boltTLS.config(), TLSOnly: n.cfg.TLSOnly, Room: n.sessions.Memory.Room, Together: together, FailoverTimeout: n.sessions.FailoverTimeout, Logger: n.local.Log})
 	n.sessions.Routed.Start()
 	group.Go(func() error { return s.Serve(l) })
 	return func() {

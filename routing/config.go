@@ -36,6 +36,8 @@ type Config struct {
 
 	// FailoverTimeout is how long routing drivers wait for a silent server; default 6 s.
 	FailoverTimeout time.Duration
+	// RemoteFailoverTimeout, unless 0, replaces it for drivers in other regions; see ReceiveTimeout.
+	RemoteFailoverTimeout time.Duration
 }
 
 // LagLimit returns MaxLag or its default.

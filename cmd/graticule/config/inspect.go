@@ -77,6 +77,7 @@ func inspect(s Sources) (*inspection, error) {
 		return in, err
 	}
 	in.cfg.QueryLog.Parameters, in.cfg.DefaultTopologyForAll = true, true
+	in.cfg.Routing.RemoteFailoverTimeout = remoteFailoverTimeout
 	var bad []string
 	for _, name := range slices.Sorted(maps.Keys(in.from)) {
 		if err := in.read(s, name, kinds[name]); err != nil {

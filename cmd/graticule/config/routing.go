@@ -12,6 +12,8 @@ import (
 
 const routingPolicies = "dbms.routing.load_balancing.config.server_policies"
 
+const remoteFailoverTimeout = 2 * time.Second
+
 func routingSettings() []setting {
 	return []setting{
 		{"dbms.routing.enabled", "true", "Whether this server passes transactions that it cannot run to one that can.",
@@ -31,6 +33,9 @@ func routingSettings() []setting {
 		{"dbms.routing.failover_timeout", "6s",
 			"How long a neo4j:// driver waits for a silent server, in whole seconds.",
 			durationFrom(time.Second, func(c *node.Config) *time.Duration { return &c.Routing.FailoverTimeout }).whileRunning()},
+		{"dbms.routing.remote_failover_timeout", remoteFailoverTimeout.String(),
+			"Replaces dbms.routing.failover_timeout for Go, Java and Python 6 drivers in another region than this server.",
+			durationFrom(time.Second, func(c *node.Config) *time.Duration { return &c.Routing.RemoteFailoverTimeout }).whileRunning()},
 		{"dbms.routing_ttl", "5m", "How long drivers may keep a routing table.",
 			durationFrom(time.Second, func(c *node.Config) *time.Duration { return &c.Routing.TTL }).whileRunning()},
 	}
