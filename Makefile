@@ -9,8 +9,10 @@ build:  ## one static binary at bin/graticule
 	go build -o bin/graticule ./cmd/graticule
 run: build ## build, then run a three-region cluster on this machine
 	./bin/graticule demo
+# Cluster tests mostly wait for timeouts, so more run at once than there are cores, and the longest package goes first.
+CORES = $(shell getconf _NPROCESSORS_ONLN)
 test:   ## all tests
-	go test -timeout 30m ./...
+	go test -timeout 30m -p $$(($(CORES) + 1)) -parallel $$(($(CORES) + 2)) ./node ./...
 race:   ## all tests under the race detector
 	CGO_ENABLED=1 go test -race -timeout 60m ./...
 lint: console-lint ## formatting, vet, linters on new code, and the released Go API

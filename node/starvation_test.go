@@ -34,6 +34,7 @@ func (c *cluster) writeSteadily(d neo4j.DriverWithContext, query string) (stop f
 }
 
 func TestBulkTransactionsCommitBesideSteadyWriters(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, "eu", "eu") // the leader and a secondary
 	leader := c.driver("bolt", c.members[0])
 	c.run(leader, "CREATE INDEX FOR (i:Item) ON (i.id)", nil)
@@ -74,6 +75,7 @@ func TestBulkTransactionsCommitBesideSteadyWriters(t *testing.T) {
 }
 
 func TestAnUpdatePulledInPartsCommitsBesideInserts(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, "eu")
 	d := c.driver("bolt", c.members[0])
 	c.run(d, "UNWIND range(1, 3000) AS id CREATE (:Item {id: id})", nil)
@@ -85,6 +87,7 @@ func TestAnUpdatePulledInPartsCommitsBesideInserts(t *testing.T) {
 
 // The client is slower than the other writer, so without a reservation what it has read is always outdated.
 func TestARetriedReadModifyWriteCommitsBesideAHotWriter(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, "eu")
 	d := c.driver("bolt", c.members[0])
 	c.run(d, "CREATE (:Counter {n: 0})", nil)
