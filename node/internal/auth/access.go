@@ -29,7 +29,7 @@ type Grants struct {
 }
 
 // Everything is what the server itself may do, and everybody who needs no login.
-var Everything = &Grants{}
+var Everything = &Grants{state: &catalog.State{}}
 
 // Grants gives what a user of the newest state may do.
 func (n *Authenticator) Grants(name string) (*Grants, error) {
