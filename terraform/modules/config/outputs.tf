@@ -23,6 +23,8 @@ output "environment" {
       OTEL_EXPORTER_OTLP_ENDPOINT = var.otlp_endpoint
       OTEL_EXPORTER_OTLP_PROTOCOL = "http/protobuf"
       OTEL_SERVICE_NAME           = "graticule-${s.region}"
+
+      OTEL_SEMCONV_STABILITY_OPT_IN = "database" # root spans are named after their statement
     }
   }
 }

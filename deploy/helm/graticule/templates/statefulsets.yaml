@@ -54,6 +54,7 @@ spec:
             {{- with $.Values.otlpEndpoint }}
             - { name: OTEL_EXPORTER_OTLP_ENDPOINT, value: {{ quote . }} }
             - { name: OTEL_EXPORTER_OTLP_PROTOCOL, value: http/protobuf }
+            - { name: OTEL_SEMCONV_STABILITY_OPT_IN, value: database }
             - { name: OTEL_SERVICE_NAME, value: graticule-{{ $.Values.region }} }
             {{- end }}
           args:

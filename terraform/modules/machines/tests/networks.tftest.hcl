@@ -29,3 +29,17 @@ run "own_certificate" {
     error_message = "No secret may reach the update script."
   }
 }
+
+run "created" {
+  variables {
+    regions = { eu = { primaries = 3, secondaries = 0, analytics = 0, zones = ["a"], cidr = "10.1.0.0/20" } }
+  }
+}
+
+run "other_zones" {
+  command = plan
+  variables {
+    regions = { eu = { primaries = 3, secondaries = 0, analytics = 0, zones = ["b"], cidr = "10.1.0.0/20" } }
+  }
+  expect_failures = [terraform_data.pinned]
+}
