@@ -20,12 +20,13 @@ func vectors() []Function {
 					if !ok {
 						return graph.Null, TypeError("Invalid input for '%s()': Expected argument %c to be a LIST<INTEGER | FLOAT>.", name, 'a'+rune(i))
 					}
-					for _, e := range list {
-						if !e.IsNumber() {
+					vs[i] = make([]float64, len(list))
+					for j := range list {
+						if !list[j].IsNumber() {
 							vs[i] = nil
 							break
 						}
-						vs[i] = append(vs[i], float64(float32(e.Number())))
+						vs[i][j] = float64(float32(list[j].Number()))
 					}
 					if !valid(vs[i]) {
 						return graph.Null, argumentError("InvalidArgumentValue", "Invalid input for '%s()': Argument %c is not a valid vector for this similarity function.", name, 'a'+rune(i))

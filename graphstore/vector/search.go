@@ -2,7 +2,6 @@ package vector
 
 import (
 	"cmp"
-	"container/heap"
 	"slices"
 )
 
@@ -43,16 +42,14 @@ func (g *Graph) Search(v []float32, k int, accept func(id uint64) bool) []Hit {
 }
 
 func (g *Graph) exact(v []float32, k int, takes func(node) bool) []Hit {
-	var best farthest
+	best := newShortlist(k)
 	for i := range uint32(g.n) {
 		if !takes(g.at(i)) {
 			continue
 		}
-		best.keep(candidate{i, g.distance(v, i)}, k)
+		best.offer(candidate{i, g.distance(v, i)})
 	}
-	found := []candidate(best)
-	sortCandidates(found)
-	return g.hits(found, k)
+	return g.hits(best.drain(), k)
 }
 
 func (g *Graph) hits(found []candidate, k int) []Hit {
@@ -93,73 +90,44 @@ func (g *Graph) descend(v []float32, at candidate, level int) candidate {
 // those that takes takes, nearest first.
 func (g *Graph) searchLevel(v []float32, from []candidate, ef, level int, takes func(node) bool) []candidate {
 	seen := make([]uint64, (g.n+63)/64)
-	var open nearest
-	var best, taken farthest
+	open, best, taken := make(minHeap, 0, 256), newShortlist(ef), newShortlist(ef)
 	visit := func(c candidate) {
-		seen[c.node/64] |= 1 << (c.node % 64)
-		if len(best) >= ef && c.distance >= best[0].distance {
+		if best.full() && c.distance >= best.farthest() {
 			return
 		}
-		heap.Push(&open, c)
-		best.keep(c, ef)
-		if takes == nil || takes(g.at(c.node)) {
-			taken.keep(c, ef)
+		open.push(c)
+		best.offer(c)
+		if takes != nil && takes(g.at(c.node)) {
+			taken.offer(c)
 		}
 	}
 	for _, c := range from {
+		seen[c.node/64] |= 1 << (c.node % 64)
 		visit(c)
 	}
+	nodes, vectors := make([]uint32, 0, 32), make([][]float32, 0, 32)
 	for len(open) > 0 {
-		c := heap.Pop(&open).(candidate)
-		if len(best) >= ef && c.distance > best[0].distance {
+		c := open.pop()
+		if best.full() && c.distance > best.farthest() {
 			break
 		}
+		// Finding all vectors before comparing any lets the processor overlap the cache misses.
+		nodes, vectors = nodes[:0], vectors[:0]
 		for _, i := range g.at(c.node).links(level) {
 			if seen[i/64]&(1<<(i%64)) == 0 {
-				visit(candidate{i, g.distance(v, i)})
+				seen[i/64] |= 1 << (i % 64)
+				nodes = append(nodes, i)
 			}
 		}
+		for _, i := range nodes {
+			vectors = append(vectors, g.vector(i))
+		}
+		for j, i := range nodes {
+			visit(candidate{i, g.cfg.Similarity.distance(v, vectors[j])})
+		}
 	}
-	out := []candidate(taken)
-	sortCandidates(out)
-	return out
-}
-
-// nearest is a heap with the nearest candidate on top, farthest one with the farthest.
-type (
-	nearest  []candidate
-	farthest []candidate
-)
-
-func (h nearest) Len() int           { return len(h) }
-func (h nearest) Less(i, j int) bool { return compareCandidates(h[i], h[j]) < 0 }
-func (h nearest) Swap(i, j int)      { h[i], h[j] = h[j], h[i] }
-func (h *nearest) Push(x any)        { *h = append(*h, x.(candidate)) }
-func (h *nearest) Pop() any {
-	old := *h
-	x := old[len(old)-1]
-	*h = old[:len(old)-1]
-	return x
-}
-
-func (h farthest) Len() int           { return len(h) }
-func (h farthest) Less(i, j int) bool { return compareCandidates(h[i], h[j]) > 0 }
-func (h farthest) Swap(i, j int)      { h[i], h[j] = h[j], h[i] }
-func (h *farthest) Push(x any)        { *h = append(*h, x.(candidate)) }
-func (h *farthest) Pop() any {
-	old := *h
-	x := old[len(old)-1]
-	*h = old[:len(old)-1]
-	return x
-}
-
-// keep adds c if it is among the n nearest.
-func (h *farthest) keep(c candidate, n int) {
-	switch {
-	case len(*h) < n:
-		heap.Push(h, c)
-	case compareCandidates(c, (*h)[0]) < 0:
-		(*h)[0] = c
-		heap.Fix(h, 0)
+	if takes == nil {
+		return best.drain()
 	}
+	return taken.drain()
 }
