@@ -50,7 +50,7 @@ func (tx *Tx) Expand(req *graph.ExpandRequest, out *graph.Adjacency) error {
 }
 
 // lost tells whether the transaction has deleted a node, whose edges stay until their relationships are deleted.
-func (tx *Tx) lost(id graph.NodeID) bool { return tx.deletedNodes != nil && tx.NodeDeleted(id) }
+func (tx *Tx) lost(id graph.NodeID) bool { return !tx.deletedNodes.empty() && tx.NodeDeleted(id) }
 
 // expandNode appends the edges of a node from req.Offset on. At the limit it moves req.Offset and returns false.
 func (tx *Tx) expandNode(id graph.NodeID, ds []int, req *graph.ExpandRequest, out *graph.Adjacency) bool {
@@ -81,6 +81,7 @@ func (tx *Tx) expandNode(id graph.NodeID, ds []int, req *graph.ExpandRequest, ou
 
 // ExpandInto gives the relationships between from[i] and to[i], walking the end with fewer.
 func (tx *Tx) ExpandInto(from, to []graph.NodeID, dir graph.Direction, types []graph.TypeID, out *graph.Adjacency) error {
+	tx.state.unlinkDeleted()
 	out.Reset()
 	ds := dirs(dir)
 	for i := range from {

@@ -49,6 +49,9 @@ func DecodeLease(b []byte) (nodes, rels uint32, err error) {
 func (s *Store) Apply(entries []replication.Entry) ([]replication.Result, error) {
 	s.applyMu.Lock()
 	defer s.applyMu.Unlock()
+	if err := s.resumeRestore(); err != nil {
+		return nil, err
+	}
 	if err := s.keepUp(); err != nil {
 		return nil, err
 	}

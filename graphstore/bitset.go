@@ -10,11 +10,15 @@ import (
 type bitset struct {
 	rows paged.Table
 	n    int64
+	last *bitmapRow // the row that this version stored last; it changes in place until the table packs it
 }
 
 const bitsPerRow = 512
 
-func (b *bitset) fork() *bitset { return &bitset{b.rows.Fork(), b.n} }
+type bitmapRow [bitsPerRow / 8]byte
+
+// fork returns a copy of a set that no longer changes.
+func (b *bitset) fork() *bitset { return &bitset{rows: b.rows.Fork(), n: b.n} }
 
 func (b *bitset) has(id uint64) bool {
 	if b == nil {
@@ -26,21 +30,25 @@ func (b *bitset) has(id uint64) bool {
 
 // put adds or removes an id.
 func (b *bitset) put(id uint64, in bool) {
-	var bitmap [bitsPerRow / 8]byte
-	copy(bitmap[:], b.rows.Get(id/bitsPerRow))
+	row := b.rows.Get(id / bitsPerRow)
 	at, bit := id%bitsPerRow/8, byte(1)<<(id%8)
-	if (bitmap[at]&bit != 0) == in {
+	if (row != "" && row[at]&bit != 0) == in {
 		return
 	}
-	if bitmap[at] ^= bit; in {
+	inPlace := row != "" && (*bitmapRow)(paged.Bytes(row)) == b.last
+	if !inPlace {
+		b.last = new(bitmapRow)
+		copy(b.last[:], row)
+	}
+	if b.last[at] ^= bit; in {
 		b.n++
 	} else {
 		b.n--
 	}
-	if bitmap == [len(bitmap)]byte{} {
+	if b.last[at] == 0 && *b.last == (bitmapRow{}) {
 		b.rows.Set(id/bitsPerRow, "")
-	} else {
-		b.rows.Set(id/bitsPerRow, string(bitmap[:]))
+	} else if !inPlace {
+		b.rows.Set(id/bitsPerRow, paged.String(b.last[:]))
 	}
 }
 

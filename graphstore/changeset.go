@@ -3,6 +3,7 @@ package graphstore
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"graticule/graph"
 	"graticule/replication"
@@ -111,6 +112,9 @@ func newRecorder(s *state) recorder {
 }
 
 func (r *recorder) op(o opcode, args ...uint64) {
+	if n := len(r.b); n > 256 && n < 4<<20 && cap(r.b)-n < n/8 { // append would grow it in many small steps
+		r.b = slices.Grow(r.b, n)
+	}
 	r.b = append(r.b, byte(o))
 	for _, a := range args {
 		r.b = binary.AppendUvarint(r.b, a)
@@ -176,7 +180,21 @@ func (s *state) replay(changeset []byte) error {
 		r.fail()
 		return 0
 	}
+	// withProps applies the property operations on one entity that come next, so that its row is stored once.
+	withProps := func(op opcode, id uint64, entity row) (_ row, changed graph.KeyID) {
+		for n := 0; r.skipIf(op, id); n++ {
+			key, value := graph.KeyID(token(keyToken)), r.encodedValue()
+			if r.err == nil && entity != "" {
+				entity = s.writer.with(entity, key, value)
+			}
+			if changed = key; n > 0 {
+				changed = anyKey
+			}
+		}
+		return entity, changed
+	}
 	for len(r.b) > 0 && r.err == nil {
+		operation := r.b
 		switch opcode(r.byte()) {
 		case opToken:
 			k := tokenKind(r.byte())
@@ -197,7 +215,8 @@ func (s *state) replay(changeset []byte) error {
 			if uint64(id) >= s.nextNode {
 				return fmt.Errorf("%w: node %d was never leased", ErrBadChangeset, id)
 			}
-			s.createNode(id, labels)
+			node, _ := withProps(opNodeProp, uint64(id), s.newNode(labels))
+			s.putNode(id, node)
 		case opCreateRel:
 			id := graph.RelID(r.uvarint())
 			t := graph.TypeID(token(typeToken))
@@ -211,18 +230,23 @@ func (s *state) replay(changeset []byte) error {
 			if !s.nodes.Has(uint64(start)) || !s.nodes.Has(uint64(end)) {
 				return fmt.Errorf("%w: relationship %d has no nodes", ErrBadChangeset, id)
 			}
-			s.createRel(id, t, start, end)
+			rel, _ := withProps(opRelProp, uint64(id), s.writer.rel(t, start, end))
+			s.putRel(id, rel)
 		case opNodeProp:
-			id := graph.NodeID(r.uvarint())
-			key := graph.KeyID(token(keyToken))
-			if v := r.value(0); r.err == nil {
-				s.setNodeProp(id, key, v)
+			if id := r.uvarint(); r.err == nil {
+				r.b = operation
+				before := s.nodes.get(id)
+				if after, key := withProps(opNodeProp, id, before); before != "" {
+					s.storeNode(graph.NodeID(id), before, after, key)
+				}
 			}
 		case opRelProp:
-			id := graph.RelID(r.uvarint())
-			key := graph.KeyID(token(keyToken))
-			if v := r.value(0); r.err == nil {
-				s.setRelProp(id, key, v)
+			if id := r.uvarint(); r.err == nil {
+				r.b = operation
+				before := s.rels.get(id)
+				if after, key := withProps(opRelProp, id, before); before != "" {
+					s.storeRel(graph.RelID(id), before, after, key)
+				}
 			}
 		case opAddLabel:
 			id := graph.NodeID(r.uvarint())
@@ -257,6 +281,19 @@ func (s *state) replay(changeset []byte) error {
 		}
 	}
 	return r.err
+}
+
+// skipIf reads the start of an operation if it is op on the entity id.
+func (r *reader) skipIf(op opcode, id uint64) bool {
+	if r.err != nil || len(r.b) == 0 || opcode(r.b[0]) != op {
+		return false
+	}
+	next, n := binary.Uvarint(r.b[1:])
+	if n <= 0 || next != id {
+		return false
+	}
+	r.b = r.b[1+n:]
+	return true
 }
 
 // op1 appends one more argument of the operation begun last.

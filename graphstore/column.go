@@ -42,7 +42,7 @@ func makeColumn(span *paged.Span, key graph.KeyID) []byte {
 		case graph.KindFloat:
 			word = math.Float64bits(decodeValue(encoded).AsFloat())
 		default:
-			if kind = kindOther; len(encoded) <= columnValueMax {
+			if kind = kindOther; len(encoded) <= columnValueMax && encoded != elided {
 				word = uint64(len(b))<<8 | uint64(len(encoded))
 				b = append(b, encoded...)
 			}
@@ -79,7 +79,7 @@ func (tx *Tx) NodeColumn(ids []graph.NodeID, key graph.KeyID, out *graph.Column)
 		}
 		for len(ids) > 0 && ids[0]/paged.SpanSize == number {
 			if c == "" || span.Changed(uint64(ids[0])) {
-				out.Append(tx.value(tx.state.nodes.get(uint64(ids[0])).encoded(key)))
+				out.Append(tx.value(tx.state.nodes.encoded(uint64(ids[0]), key)))
 			} else if n := c.appendBits(span, ids, out); n > 0 {
 				ids = ids[n:]
 				continue
@@ -138,5 +138,5 @@ func (tx *Tx) columnValue(c column, id graph.NodeID, key graph.KeyID) graph.Valu
 	case word != 0:
 		return tx.value(string(c[word>>8:][:word&0xff]))
 	}
-	return tx.value(tx.state.nodes.get(uint64(id)).encoded(key))
+	return tx.value(tx.state.nodes.encoded(uint64(id), key))
 }

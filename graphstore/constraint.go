@@ -145,12 +145,11 @@ func (s *state) checkEntity(d graph.Constraint, id uint64) error {
 	if d.EnforcedLabel != "" {
 		return s.checkLabel(d, id)
 	}
-	entity := s.entity(d.Relationship, id)
 	values := make([]graph.Value, len(d.Properties))
 	missing := false
 	for i, p := range d.Properties {
 		if key, ok := s.tokens[keyToken].id(p); ok {
-			values[i] = entity.prop(graph.KeyID(key))
+			values[i] = decodeValue(s.entities(d.Relationship).encoded(id, graph.KeyID(key)))
 		}
 		missing = missing || values[i].IsNull()
 	}

@@ -41,7 +41,7 @@ func (r *reader) skipOperation() {
 		r.skipUvarints(4)
 	case opNodeProp, opRelProp:
 		r.skipUvarints(2)
-		r.value(0)
+		r.skipValue(0)
 	case opAddLabel, opRemoveLabel:
 		r.skipUvarints(2)
 	case opDeleteNode, opDeleteRel:

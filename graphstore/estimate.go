@@ -187,7 +187,7 @@ func (tx *Tx) EstimateShare(label graph.LabelID, key graph.KeyID, q graph.RangeQ
 	hits := 0.0
 	var entry []byte
 	for _, id := range ids {
-		rec := tx.state.nodes.get(uint64(id))
+		rec := tx.state.nodes.having(uint64(id), []graph.KeyID{key})
 		if entry = appendOrder(entry[:0], rec.prop(key)); some && len(entry) > 0 && b.match(string(entry)) {
 			hits++
 		}

@@ -61,9 +61,10 @@ type footprint struct {
 // until it has grown for a while.
 type hashes struct {
 	list   []uint64
+	done   int                // length of the part of list that is a sorted set
 	limit  int                // the length at which it is made a set again
 	recent *[hashesMin]uint64 // some that the list holds, once it is long; 0 is none
-	spare  []uint64           // what the list was sorted from
+	spare  []uint64           // for sorting
 }
 
 // hashesMin is the least length at which a list is made a set; a power of two.
@@ -77,6 +78,7 @@ func (s *hashes) add(h uint64) {
 	case n >= max(s.limit, hashesMin):
 		s.sorted()
 		s.limit = 2 * len(s.list)
+		s.list = slices.Grow(s.list, len(s.list))
 		if s.recent == nil {
 			s.recent = new([hashesMin]uint64)
 		}
@@ -96,38 +98,63 @@ func (s *hashes) sorted() []uint64 {
 	if len(s.list) < hashesMin {
 		slices.Sort(s.list)
 	} else {
-		into := slices.Grow(s.spare[:0], len(s.list))[:len(s.list)]
-		spread(s.list, into)
-		s.list, s.spare = into, s.list
+		added := s.list[s.done:]
+		s.spare = slices.Grow(s.spare[:0], len(added))[:len(added)]
+		spread(added, s.spare, 0)
+		mergeInto(s.list, s.spare)
 	}
 	s.list = slices.Compact(s.list)
+	s.done = len(s.list)
 	return s.list
 }
 
-// spread sorts hashes into another slice. They are spread evenly, so their first bits
-// bring nearly all to their places.
-func spread(hashes, into []uint64) {
-	shift := 64 - bits.Len(uint(len(hashes)/4))
-	ends := make([]uint32, 1<<(64-shift))
-	for _, h := range hashes {
-		ends[h>>shift]++
+// mergeInto merges the sorted more into list, which is sorted but for as many unused places at its end.
+func mergeInto(list, more []uint64) {
+	i, j := len(list)-len(more), len(more)
+	for i > 0 && j > 0 {
+		a, b := list[i-1], more[j-1]
+		_, larger := bits.Sub64(b, a, 0) // a branch here could not be predicted
+		list[i+j-1] = max(a, b)
+		i, j = i-int(larger), j-1+int(larger)
 	}
-	at := uint32(0)
+	copy(list, more[:j])
+}
+
+// spread sorts hashes, whose first common bits are equal, into another slice, and overwrites them. They are spread
+// evenly, so their next bits bring nearly all to their places.
+func spread(hashes, into []uint64, common uint) {
+	width := uint(bits.Len(uint(len(hashes)) | 1))
+	if width > 15 { // in two steps, which both fit the processor's cache
+		width = 9
+	}
+	shift := 64 - width
+	ends := make([]uint32, 1<<width)
+	for _, h := range hashes {
+		ends[h<<(common&63)>>(shift&63)]++
+	}
+	var at, most uint32
 	for i, n := range ends {
 		ends[i] = at
-		at += n
+		at, most = at+n, max(most, n)
 	}
 	for _, h := range hashes {
-		p := &ends[h>>shift]
+		p := &ends[h<<(common&63)>>(shift&63)]
 		into[*p] = h
 		*p++
 	}
-	begin := uint32(0)
-	for _, end := range ends {
-		if end-begin > 1 {
-			slices.Sort(into[begin:end])
+	const few = 32 // left to the insertion sort
+	for i, begin := 0, uint32(0); most > few && i < len(ends); i, begin = i+1, ends[i] {
+		if bucket := into[begin:ends[i]]; len(bucket) > few && common == 0 {
+			spread(hashes[:copy(hashes, bucket)], bucket, width)
+		} else if len(bucket) > few {
+			slices.Sort(bucket)
 		}
-		begin = end
+	}
+	for i, h := range into {
+		for ; i > 0 && into[i-1] > h; i-- {
+			into[i] = into[i-1]
+		}
+		into[i] = h
 	}
 }
 

@@ -10,7 +10,7 @@ func TestHashesAreASortedSet(t *testing.T) {
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
 	r := rand.New(rand.NewPCG(seed, 0))
-	for _, n := range []int{0, 1, 2, hashesMin - 1, hashesMin, 3*hashesMin + 1, 50_000} {
+	for _, n := range []int{0, 1, 2, hashesMin - 1, hashesMin, 3*hashesMin + 1, 50_000, 140_000} {
 		for _, distinct := range []uint64{2, 1000, 1 << 62} {
 			var s hashes
 			var want []uint64

@@ -54,9 +54,9 @@ func dependence(d graph.Constraint) string {
 func (s *state) checkLabel(d graph.Constraint, id uint64) error {
 	node := graph.NodeID(id)
 	if d.Relationship {
-		node = s.rels.get(id).ends().End
+		node = s.rels.summary(id).ends().End
 		if d.Type == graph.ConstraintRelSource {
-			node = s.rels.get(id).ends().Start
+			node = s.rels.summary(id).ends().Start
 		}
 	}
 	l, known := s.tokens[labelToken].id(d.EnforcedLabel)
@@ -75,7 +75,7 @@ func (tx *Tx) checkEnds(d graph.Constraint) error {
 	if d.Type == graph.ConstraintRelSource {
 		dir = 0
 	}
-	for id := range tx.createdRels {
+	for id := range tx.createdRels.all {
 		r := tx.state.relEnds(id)
 		if !r.Exists || !known || uint32(r.Type) != t {
 			continue
@@ -92,7 +92,7 @@ func (tx *Tx) checkEnds(d graph.Constraint) error {
 	}
 	tx.state.linked()
 	for _, id := range tx.changedNodes.sorted() {
-		before, now := tx.base.nodes.get(uint64(id)), tx.state.nodes.get(uint64(id))
+		before, now := tx.base.nodes.summary(uint64(id)), tx.state.nodes.summary(uint64(id))
 		if now == "" || !before.hasLabel(graph.LabelID(l)) || now.hasLabel(graph.LabelID(l)) {
 			continue
 		}

@@ -192,7 +192,7 @@ func (s *state) eachCovered(x *index, f func(id uint64, values []graph.Value) er
 				if s.coveredBefore(x, id, i) {
 					continue
 				}
-				values = x.values(s.entity(x.def.Relationship, id), values[:0])
+				values = x.values(s.entities(x.def.Relationship).having(id, x.keys), values[:0])
 				if err := f(id, values); err != nil {
 					return err
 				}
@@ -218,20 +218,20 @@ func (s *state) coveredBefore(x *index, id uint64, n int) bool {
 	if n == 0 || x.def.Relationship {
 		return false
 	}
-	rec := s.nodes.get(id)
+	rec := s.nodes.summary(id)
 	return slices.ContainsFunc(x.labels[:n], func(l uint32) bool { return rec.hasLabel(graph.LabelID(l)) })
 }
 
-func (s *state) entity(relationship bool, id uint64) row {
+func (s *state) entities(relationship bool) *rowTable {
 	if relationship {
-		return s.rels.get(id)
+		return &s.rels
 	}
-	return s.nodes.get(id)
+	return &s.nodes
 }
 
 // valuesOf gives the values an index has of an entity, none when it does not cover it.
 func (s *state) valuesOf(x *index, id uint64) []graph.Value {
-	if r := s.entity(x.def.Relationship, id); x.coversEntity(r) {
+	if r := s.entities(x.def.Relationship).having(id, x.keys); x.coversEntity(r) {
 		return x.values(r, nil)
 	}
 	return nil

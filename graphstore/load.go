@@ -33,11 +33,14 @@ func (s *Store) load() (*state, *pageFiles, error) {
 		return nil, nil, fmt.Errorf("remove page files: %w", err)
 	}
 	began := time.Now()
-	if st, p, err = s.loadWith(metadata, s.rebuild); err == nil && st.nodes.Len()+st.rels.Len() > inlineMax {
+	if st, p, err = s.loadWith(metadata, s.rebuild); err != nil {
+		return nil, nil, errors.Join(err, s.cfg.folder().removePages()) // they may be what fills the disk
+	}
+	if st.nodes.Len()+st.rels.Len() > inlineMax {
 		s.cfg.Logger.Info("built pages from the records", "store", s.cfg.Dir, "nodes", st.nodes.Len(),
 			"relationships", st.rels.Len(), "duration", time.Since(began))
 	}
-	return st, p, err
+	return st, p, nil
 }
 
 // loadWith has fill put the graph into a copy of metadata, and opens the indexes that are missing then.

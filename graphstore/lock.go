@@ -9,8 +9,9 @@ import (
 // lockTable makes writers on one server wait for each other. It lowers
 // conflicts; correctness never rests on it. Waiters are served in order.
 type lockTable struct {
-	mu    sync.Mutex
-	locks map[uint64]*lock
+	mu      sync.Mutex
+	locks   map[uint64]*lock
+	waiting int // transactions
 }
 
 type lock struct {
@@ -83,7 +84,7 @@ func (t *lockTable) acquire(ctx context.Context, tx *Tx, kind, id uint64, timeou
 	l := t.locks[key]
 	if l == nil {
 		t.locks[key] = &lock{owner: tx, kind: kind, id: id}
-		tx.locks = append(tx.locks, key)
+		tx.locks = append(doubled(tx.locks), key)
 		t.mu.Unlock()
 		return nil
 	}
@@ -108,6 +109,7 @@ func (t *lockTable) acquire(ctx context.Context, tx *Tx, kind, id uint64, timeou
 	w := &lockWait{tx: tx, granted: make(chan struct{}), since: time.Now()}
 	l.waiters = append(l.waiters, w)
 	tx.waiting, tx.waited = key, true
+	t.waiting++
 	t.mu.Unlock()
 	ended := func(error) {}
 	if tx.cfg.Waits != nil {
@@ -131,6 +133,7 @@ func (t *lockTable) acquire(ctx context.Context, tx *Tx, kind, id uint64, timeou
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	tx.waiting = 0
+	t.waiting--
 	if err == nil {
 		tx.locks = append(tx.locks, key)
 		return nil
@@ -159,12 +162,18 @@ func (t *lockTable) pass(tx, next *Tx) {
 	next.locks, tx.locks = tx.locks, nil
 }
 
+// manyLocks is the size from which an emptied table is replaced: a map never gives its memory back.
+const manyLocks = 1 << 16
+
 func (t *lockTable) releaseAll(tx *Tx) {
 	if len(tx.locks) == 0 {
 		return
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	if len(tx.locks) >= manyLocks && len(tx.locks) == len(t.locks) && t.waiting == 0 {
+		t.locks, tx.locks = map[uint64]*lock{}, nil
+	}
 	for _, key := range tx.locks {
 		t.releaseLocked(key)
 	}

@@ -126,8 +126,8 @@ func (s *Store) writeManifest() error {
 	return p.removeSegments(obsolete)
 }
 
-func (s *state) tables() [4]*paged.Table {
-	return [...]*paged.Table{&s.nodes.Table, &s.rels.Table, &s.edges.rows[0], &s.edges.rows[1]}
+func (s *state) tables() [6]*paged.Table {
+	return [...]*paged.Table{&s.nodes.Table, &s.rels.Table, &s.edges.rows[0], &s.edges.rows[1], &s.nodes.long, &s.rels.long}
 }
 
 func (s *state) encode(e *paged.Encoder) {

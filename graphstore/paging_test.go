@@ -313,6 +313,8 @@ func TestGoldenPages(t *testing.T) {
 	m := newModel(f)
 	f.commit(f.change(func(tx *Tx) {
 		m.change(t, tx, rand.New(rand.NewPCG(7, 7)), 50)
+		long := must[graph.NodeID](t)(tx.CreateNode(nil))
+		must[bool](t)(tx.SetNodeProperty(long, anythingKey, graph.String(strings.Repeat("x", longValue))))
 		for range 64 { // enough to be packed
 			must[graph.NodeID](t)(tx.CreateNode(nil))
 		}

@@ -203,6 +203,7 @@ func (s *Store) fill(ctx context.Context, id graph.IndexID, p *population) {
 			x.catchUp(body, base, st, left)
 			s.publishBody(st, id, body)
 			s.applyMu.Unlock()
+			s.refreshManifest() // now, so that a crash does not cost another build
 			return
 		}
 		s.applyMu.Unlock()

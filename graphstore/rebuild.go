@@ -1,7 +1,6 @@
 package graphstore
 
 import (
-	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -28,7 +27,7 @@ func (s *Store) rebuild(st *state, p *pageFiles) error {
 	edges := edgeLoader{file: p.file, width: (lastNode/edgeBuckets/paged.SpanSize + 1) * paged.SpanSize}
 	err = s.scanRecords(prefixRel, &records, p.file, func(id uint64, r row) {
 		ends := r.ends()
-		st.rels.Set(id, string(r))
+		st.rels.put(id, r)
 		st.set(&st.types, uint32(ends.Type)).put(id, true)
 		edges.add(groupKey{ends.Start, 0, ends.Type}, edge{graph.RelID(id), ends.End})
 		edges.add(groupKey{ends.End, 1, ends.Type}, edge{graph.RelID(id), ends.Start})
@@ -97,13 +96,14 @@ func (l *edgeLoader) add(k groupKey, e edge) {
 }
 
 func (l *edgeLoader) finish(into *adjacency) error {
-	var batch []pendingEdge
+	var batch, spare []pendingEdge
 	for dir := range l.buckets {
 		for i := range edgeBuckets {
 			for l.buckets[dir][i] != nil {
 				if batch = popEdges(l.buckets[dir][i], batch[:0], l.file.WorkBytes()/pendingEdgeSize); len(batch) == 0 {
 					l.buckets[dir][i] = nil
 				}
+				batch, spare = sortByNode(batch, spare)
 				into.addAll(dir, batch)
 				if err := l.file.Err(); err != nil {
 					return fmt.Errorf("write pages: %w", err)
@@ -129,14 +129,33 @@ func popEdges(q *paged.Queue, batch []pendingEdge, limit int) []pendingEdge {
 	return batch
 }
 
-// addAll adds edges with one change per group.
-func (a *adjacency) addAll(dir int, batch []pendingEdge) {
-	slices.SortFunc(batch, func(x, y pendingEdge) int {
-		if x.node != y.node {
-			return cmp.Compare(x.node, y.node)
+// sortByNode is a stable radix sort. It returns the sorted edges and the other buffer.
+func sortByNode(edges, spare []pendingEdge) (_, _ []pendingEdge) {
+	var differing graph.NodeID
+	for i := range edges {
+		differing |= edges[i].node ^ edges[0].node
+	}
+	spare = slices.Grow(spare[:0], len(edges))[:len(edges)]
+	for shift := 0; differing>>shift != 0; shift += 8 {
+		var next [256]int
+		for i := range edges {
+			next[byte(edges[i].node>>shift)]++
 		}
-		return cmp.Compare(x.rel, y.rel)
-	})
+		at := 0
+		for digit, n := range next {
+			next[digit], at = at, at+n
+		}
+		for _, e := range edges {
+			spare[next[byte(e.node>>shift)]] = e
+			next[byte(e.node>>shift)]++
+		}
+		edges, spare = spare, edges
+	}
+	return edges, spare
+}
+
+// addAll adds edges, which are sorted by node, with one change per group.
+func (a *adjacency) addAll(dir int, batch []pendingEdge) {
 	var edges []edge
 	for len(batch) > 0 {
 		n := 1

@@ -122,6 +122,8 @@ func (r *reader) skipValue(depth int) {
 		r.fail()
 	case kind == graph.KindString || kind == graph.KindBytes:
 		r.bytes()
+	case kind == graph.KindInt:
+		r.uvarint()
 	case kind == graph.KindFloat:
 		r.take(8)
 	case kind == graph.KindList:

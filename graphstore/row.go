@@ -15,32 +15,6 @@ import (
 // are encoded as in records. Rows are validated when they are made, so reading them cannot fail.
 type row string
 
-// rowTable holds the nodes or the relationships by id.
-type rowTable struct{ paged.Table }
-
-func (t *rowTable) get(id uint64) row { return row(t.Get(id)) }
-
-// next returns the first row at or after id.
-func (t *rowTable) next(id uint64) (uint64, row, bool) {
-	if id, ok := t.Next(id); ok {
-		return id, t.get(id), true
-	}
-	return 0, "", false
-}
-
-// nodeRow takes ascending labels and the properties of another row.
-func nodeRow(labels []graph.LabelID, props string) row {
-	return newRow(appendNodeHead(make([]byte, 0, 32), labels), props)
-}
-
-func relRow(t graph.TypeID, start, end graph.NodeID) row {
-	return newRow(appendRelHead(make([]byte, 0, 32), t, start, end), "")
-}
-
-func newRow(head []byte, props string) row {
-	return row(paged.String(append(appendBytes(make([]byte, 0, 1+len(head)+len(props)), head), props...)))
-}
-
 // props returns the encoded properties.
 func (r row) props() string {
 	if r == "" {
@@ -73,14 +47,21 @@ func (r row) hasLabel(l graph.LabelID) bool {
 }
 
 // ends returns the type and ends of a relationship.
-func (r row) ends() graph.RelEnds {
+func (r row) ends() (e graph.RelEnds) {
+	r.readEnds(&e)
+	return e
+}
+
+// readEnds is ends for loops, where copying the result would cost more than decoding it.
+func (r row) readEnds(e *graph.RelEnds) {
 	if r == "" {
-		return graph.RelEnds{}
+		*e = graph.RelEnds{}
+		return
 	}
 	t, at := paged.Uvarint(string(r), 1) // three numbers are always shorter than 128 bytes
 	start, at := paged.Uvarint(string(r), at)
 	end, _ := paged.Uvarint(string(r), at)
-	return graph.RelEnds{Type: graph.TypeID(t), Start: graph.NodeID(start), End: graph.NodeID(end), Exists: true}
+	e.Type, e.Start, e.End, e.Exists, e.Deleted = graph.TypeID(t), graph.NodeID(start), graph.NodeID(end), true, false
 }
 
 // find returns the bounds of a property and the start of its value; all three are equal where it would be inserted.
@@ -130,20 +111,33 @@ func (r row) propCount() (n int) {
 
 // A rowWriter changes properties. Entities mostly get theirs one after another by ascending key, so it extends the
 // row it made last in place; bytes that a row already has never change.
-type rowWriter struct{ last, value []byte }
+type rowWriter struct{ last []byte }
 
-// with returns r with a storable value for key; null removes it.
-func (w *rowWriter) with(r row, key graph.KeyID, v graph.Value) row {
+// node takes ascending labels and the properties of another row.
+func (w *rowWriter) node(labels []graph.LabelID, props string) row {
+	return w.begin(appendNodeHead(make([]byte, 0, 32), labels), props, 48)
+}
+
+func (w *rowWriter) rel(t graph.TypeID, start, end graph.NodeID) row {
+	return w.begin(appendRelHead(make([]byte, 0, 32), t, start, end), "", 16)
+}
+
+func (w *rowWriter) begin(head []byte, props string, room int) row {
+	w.last = append(appendBytes(make([]byte, 0, max(room, 1+len(head)+len(props))), head), props...)
+	return row(paged.String(w.last))
+}
+
+// with returns r with an encoded value for key; null removes it.
+func (w *rowWriter) with(r row, key graph.KeyID, value []byte) row {
 	from, _, to := r.find(key)
-	if v.IsNull() {
+	if graph.Kind(value[0]) == graph.KindNull {
 		return row(paged.String(slices.Concat(paged.Bytes(string(r[:from])), paged.Bytes(string(r[to:])))))
 	}
-	w.value, _ = appendValue(w.value[:0], v)
 	if from != len(r) || len(w.last) != len(r) || &w.last[0] != &paged.Bytes(string(r))[0] {
 		const header = 6 // key and length, nearly always
-		w.last = append(make([]byte, 0, len(r)-(to-from)+header+len(w.value)), r[:from]...)
+		w.last = append(make([]byte, 0, len(r)-(to-from)+header+len(value)), r[:from]...)
 	}
-	w.last = append(appendBytes(binary.AppendUvarint(w.last, uint64(key)), w.value), r[to:]...)
+	w.last = append(appendBytes(binary.AppendUvarint(w.last, uint64(key)), value), r[to:]...)
 	return row(paged.String(w.last))
 }
 
@@ -155,7 +149,7 @@ func decodeValue(s string) graph.Value {
 	switch graph.Kind(s[0]) {
 	case graph.KindInt:
 		u, _ := paged.Uvarint(s, 1)
-		return graph.Int(int64(u>>1) ^ -int64(u&1))
+		return zigzag(u)
 	case graph.KindFloat:
 		return decodeFloat(s)
 	case graph.KindBool:
@@ -175,6 +169,8 @@ func decodeValue(s string) graph.Value {
 	return v
 }
 
+func zigzag(u uint64) graph.Value { return graph.Int(int64(u>>1) ^ -int64(u&1)) }
+
 const floatSize = 9
 
 func decodeFloat(s string) graph.Value {
@@ -186,6 +182,14 @@ func decodeList(s string) graph.Value {
 	values, i := make([]graph.Value, n), 0
 	for ; i < len(values) && graph.Kind(s[at]) == graph.KindFloat; i, at = i+1, at+floatSize {
 		values[i] = decodeFloat(s[at:])
+	}
+	for ; i < len(values) && graph.Kind(s[at]) == graph.KindInt; i++ {
+		n, at = paged.Uvarint(s, at+1)
+		values[i] = zigzag(n)
+	}
+	for ; i < len(values) && graph.Kind(s[at]) == graph.KindString; i, at = i+1, at+int(n) {
+		n, at = paged.Uvarint(s, at+1)
+		values[i] = graph.String(s[at : at+int(n)])
 	}
 	r := reader{b: paged.Bytes(s[at:])}
 	for ; i < len(values); i++ {
@@ -214,37 +218,45 @@ func (tx *Tx) value(s string) graph.Value {
 	}
 	switch graph.Kind(s[0]) {
 	case graph.KindString, graph.KindBytes:
-		if len(s) < sharedMin && tx.state.file.Evicting() {
-			s = strings.Clone(s)
-		}
+		s = tx.unpinned(s)
 	case graph.KindList, graph.KindVector:
 		if len(s) >= rememberedMin {
-			if tx.lists == nil {
-				tx.lists = new(recentLists)
-			}
-			return tx.lists.decode(s)
+			return tx.longList(s)
 		}
+		s = tx.unpinned(s)
 	}
 	return decodeValue(s)
 }
 
-// recentLists keeps a loop over n.list[i] from decoding the list for each element. The most recent comes first.
-type recentLists [8]struct {
-	encoded string
-	value   graph.Value
+// unpinned copies s if it would keep much more than itself in memory after its page is evicted.
+func (tx *Tx) unpinned(s string) string {
+	if len(s) < sharedMin && tx.state.file.Evicting() {
+		return strings.Clone(s)
+	}
+	return s
 }
 
-func (l *recentLists) decode(s string) graph.Value {
-	i := 0
-	for i < len(l)-1 && l[i].encoded != s {
-		i++
+// recentLists keeps a loop over n.list[i] from decoding the list for each element.
+type recentLists struct {
+	encoded [8]string
+	values  [8]graph.Value
+	next    int
+}
+
+func (tx *Tx) longList(s string) graph.Value {
+	if tx.lists == nil {
+		tx.lists = new(recentLists)
 	}
-	found := l[i]
-	if found.encoded != s {
-		found.value = decodeValue(s)
+	l := tx.lists
+	if i := slices.Index(l.encoded[:], s); i >= 0 {
+		l.encoded[i] = s // strings at the same address compare in constant time
+		return l.values[i]
 	}
-	found.encoded = s // strings at the same address compare in constant time
-	copy(l[1:], l[:i])
-	l[0] = found
-	return found.value
+	own := s
+	if _, at := paged.Uvarint(s, 1); graph.Kind(s[at]) == graph.KindString {
+		own = tx.unpinned(s)
+	}
+	v := decodeValue(own)
+	l.encoded[l.next], l.values[l.next], l.next = s, v, (l.next+1)%len(l.values)
+	return v
 }

@@ -58,7 +58,7 @@ type relCursor struct {
 func (c *relCursor) Next(ids []graph.RelID, ends []graph.RelEnds) (int, error) {
 	n := c.ids(ids)
 	for i, id := range ids[:n] {
-		ends[i] = c.state.relEnds(id)
+		c.state.rels.summary(uint64(id)).readEnds(&ends[i])
 	}
 	return n, nil
 }
@@ -171,7 +171,7 @@ func (tx *Tx) FindNodes(labels []graph.LabelID, keys []graph.KeyID, values []gra
 		}
 		covered := len(labels) == 1 && len(keys) == len(x.keys)
 		x.body.(*rangeSet).each(string(key), func(id uint64) bool {
-			if covered || tx.state.matches(tx.state.nodes.get(id), labels, keys, values) {
+			if covered || tx.state.matches(tx.state.nodes.having(id, keys), labels, keys, values) {
 				out = append(out, graph.NodeID(id))
 			}
 			return true
@@ -182,8 +182,8 @@ func (tx *Tx) FindNodes(labels []graph.LabelID, keys []graph.KeyID, values []gra
 		return out, nil
 	}
 	if len(labels) == 0 {
-		for i, n, ok := tx.state.nodes.next(0); ok; i, n, ok = tx.state.nodes.next(i + 1) {
-			if tx.state.matches(n, nil, keys, values) {
+		for i, ok := tx.state.nodes.Next(0); ok; i, ok = tx.state.nodes.Next(i + 1) {
+			if tx.state.matches(tx.state.nodes.having(i, keys), nil, keys, values) {
 				out = append(out, graph.NodeID(i))
 			}
 		}
@@ -202,7 +202,7 @@ func (tx *Tx) FindNodes(labels []graph.LabelID, keys []graph.KeyID, values []gra
 	var buf [256]uint64
 	for n := fill(smallest, &at, buf[:]); n > 0; n = fill(smallest, &at, buf[:]) {
 		for _, id := range buf[:n] {
-			if tx.state.matches(tx.state.nodes.get(id), labels, keys, values) {
+			if tx.state.matches(tx.state.nodes.having(id, keys), labels, keys, values) {
 				out = append(out, graph.NodeID(id))
 			}
 		}

@@ -17,14 +17,15 @@ type state struct {
 	time     int64  // leader time of the last entry, Unix nanoseconds
 	changed  uint64 // index of the last changeset; after a start or a restore, of whatever was last
 
-	nodes  rowTable
-	rels   rowTable
-	edges  adjacency
-	writer rowWriter
-	tokens [tokenKinds]tokens
-	labels []*bitset // nodes by label
-	types  []*bitset // relationships by type
-	ownSet map[*bitset]bool
+	nodes   rowTable
+	rels    rowTable
+	edges   adjacency
+	writer  rowWriter
+	tokens  [tokenKinds]tokens
+	labels  []*bitset // nodes by label
+	types   []*bitset // relationships by type
+	ownSet  map[*bitset]bool
+	lastSet *bitset // one of ownSet
 
 	schema      *schema
 	indexes     map[graph.IndexID]*index
@@ -40,6 +41,12 @@ type state struct {
 	linksLate bool
 	unlinked  []graph.RelID
 	pairs     latePairs
+	stale     []staleEdge // likewise: deleted, but still in the adjacency
+}
+
+type staleEdge struct {
+	id   graph.RelID
+	ends graph.RelEnds
 }
 
 // latePairs finds the unlinked relationships between two nodes.
@@ -67,8 +74,16 @@ type idList[T ~uint64] []T
 
 func (l *idList[T]) add(id T) {
 	if n := len(*l); n == 0 || (*l)[n-1] != id {
-		*l = append(*l, id)
+		*l = append(doubled(*l), id)
 	}
+}
+
+// doubled makes room in a full slice. append alone grows long ones by a quarter, and so copies them five times over.
+func doubled[S ~[]E, E any](s S) S {
+	if len(s) < cap(s) {
+		return s
+	}
+	return slices.Grow(s, len(s))
 }
 
 // sorted gives each id once, in order.
@@ -90,7 +105,7 @@ func newState() *state {
 // place puts a state without entities into a file.
 func (s *state) place(f *paged.File) {
 	s.file, s.edges, s.indexes = f, newAdjacency(f), map[graph.IndexID]*index{}
-	s.nodes.Table, s.rels.Table = paged.NewTable(f), paged.NewTable(f)
+	s.nodes, s.rels = newRowTable(f), newRowTable(f)
 	s.declareCollections()
 }
 
@@ -102,12 +117,12 @@ func (s *state) declareCollections() {
 func (s *state) fork() *state {
 	c := *s
 	c.ownIndex, c.touched, c.linksLate, c.unlinked, c.pairs, c.writer = false, nil, false, nil, latePairs{}, rowWriter{}
-	c.nodes.Table, c.rels.Table, c.edges = s.nodes.Fork(), s.rels.Fork(), s.edges.fork()
+	c.nodes, c.rels, c.edges, c.stale = s.nodes.fork(), s.rels.fork(), s.edges.fork(), nil
 	for k := range c.tokens {
 		c.tokens[k] = s.tokens[k].fork()
 	}
 	c.labels, c.types = s.labels[:len(s.labels):len(s.labels)], s.types[:len(s.types):len(s.types)]
-	c.ownSet = nil
+	c.ownSet, c.lastSet = nil, nil
 	return &c
 }
 
@@ -119,7 +134,7 @@ func (s *state) settle() {
 	for b := range s.ownSet {
 		b.rows.Settle()
 	}
-	s.touched, s.ownSet, s.ownIndex, s.writer = nil, nil, false, rowWriter{}
+	s.touched, s.ownSet, s.lastSet, s.ownIndex, s.writer = nil, nil, nil, false, rowWriter{}
 	for k := range s.tokens {
 		s.tokens[k].owned = false
 	}
@@ -131,7 +146,8 @@ func (s *state) set(sets *[]*bitset, i uint32) *bitset {
 	if int(i) < len(*sets) {
 		b = (*sets)[i]
 	}
-	if b != nil && s.ownSet[b] {
+	if b != nil && (b == s.lastSet || s.ownSet[b]) {
+		s.lastSet = b
 		return b
 	}
 	if b == nil {
@@ -195,7 +211,7 @@ func (s *state) putNode(id graph.NodeID, after row) {
 }
 
 func (s *state) storeNode(id graph.NodeID, before, after row, changed graph.KeyID) {
-	s.nodes.Set(uint64(id), string(after))
+	s.nodes.put(uint64(id), after)
 	if s.touched != nil {
 		s.touched.nodes.add(id)
 	}
@@ -210,9 +226,13 @@ func (s *state) putRel(id graph.RelID, after row) {
 	}
 	was, is := before.ends(), after.ends()
 	if was.Exists && was != is {
-		s.linked()
+		s.linkCreated()
 		s.set(&s.types, uint32(was.Type)).put(uint64(id), false)
-		s.edges.unlink(id, was)
+		if s.linksLate {
+			s.stale = append(doubled(s.stale), staleEdge{id, was})
+		} else {
+			s.edges.unlink(id, was)
+		}
 	}
 	if is.Exists && was != is {
 		s.set(&s.types, uint32(is.Type)).put(uint64(id), true)
@@ -226,25 +246,42 @@ func (s *state) putRel(id graph.RelID, after row) {
 }
 
 func (s *state) storeRel(id graph.RelID, before, after row, changed graph.KeyID) {
-	s.rels.Set(uint64(id), string(after))
+	s.rels.put(uint64(id), after)
 	if s.touched != nil {
 		s.touched.rels.add(id)
 	}
 	s.reindex(true, uint64(id), before, after, changed)
 }
 
-func (s *state) createNode(id graph.NodeID, labels []graph.LabelID) {
+func (s *state) createNode(id graph.NodeID, labels []graph.LabelID) { s.putNode(id, s.newNode(labels)) }
+
+func (s *state) newNode(labels []graph.LabelID) row {
 	labels = append(new(labelRoom)[:0], labels...)
 	slices.Sort(labels)
-	s.putNode(id, nodeRow(slices.Compact(labels), ""))
+	return s.writer.node(slices.Compact(labels), "")
 }
 
 func (s *state) createRel(id graph.RelID, t graph.TypeID, start, end graph.NodeID) {
-	s.putRel(id, relRow(t, start, end))
+	s.putRel(id, s.writer.rel(t, start, end))
 }
 
 // linked brings the adjacency up to date.
 func (s *state) linked() {
+	s.unlinkDeleted()
+	s.linkCreated()
+}
+
+func (s *state) unlinkDeleted() {
+	if len(s.stale) == 0 {
+		return
+	}
+	for _, e := range s.stale {
+		s.edges.unlink(e.id, e.ends)
+	}
+	s.stale = s.stale[:0]
+}
+
+func (s *state) linkCreated() {
 	if len(s.unlinked) == 0 { // a state that is shared has none
 		return
 	}
@@ -272,18 +309,6 @@ func (s *state) lateBetween(start, end graph.NodeID, f func(id graph.RelID, t gr
 	}
 }
 
-func (s *state) setNodeProp(id graph.NodeID, key graph.KeyID, v graph.Value) {
-	if n := s.nodes.get(uint64(id)); n != "" {
-		s.storeNode(id, n, s.writer.with(n, key, v), key)
-	}
-}
-
-func (s *state) setRelProp(id graph.RelID, key graph.KeyID, v graph.Value) {
-	if r := s.rels.get(uint64(id)); r != "" {
-		s.storeRel(id, r, s.writer.with(r, key, v), key)
-	}
-}
-
 func (s *state) setLabel(id graph.NodeID, l graph.LabelID, on bool) {
 	n := s.nodes.get(uint64(id))
 	if n == "" {
@@ -292,9 +317,9 @@ func (s *state) setLabel(id graph.NodeID, l graph.LabelID, on bool) {
 	labels := n.labels(new(labelRoom)[:0])
 	switch i, has := slices.BinarySearch(labels, l); {
 	case on && !has:
-		s.putNode(id, nodeRow(slices.Insert(labels, i, l), n.props()))
+		s.putNode(id, s.writer.node(slices.Insert(labels, i, l), n.props()))
 	case has && !on:
-		s.putNode(id, nodeRow(slices.Delete(labels, i, i+1), n.props()))
+		s.putNode(id, s.writer.node(slices.Delete(labels, i, i+1), n.props()))
 	}
 }
 

@@ -80,17 +80,18 @@ const bufferMin = 4 << 20
 
 // Store is one copy of one database.
 type Store struct {
-	cfg     Config
-	applyMu sync.Mutex // Apply, Checkpoint, Restore
-	db      *pebble.DB
-	state   atomic.Pointer[state]
-	pages   atomic.Pointer[pageFiles]
-	applied waiter.Waiter
-	locks   lockTable
-	seen    dedupe
-	unsaved unsaved
-	usage   usage
-	loaded  atomic.Bool // Open has succeeded
+	cfg       Config
+	applyMu   sync.Mutex // Apply, Checkpoint, Restore
+	db        *pebble.DB
+	restoring bool // a Restore has closed db and not yet succeeded in opening the new one
+	state     atomic.Pointer[state]
+	pages     atomic.Pointer[pageFiles]
+	applied   waiter.Waiter
+	locks     lockTable
+	seen      dedupe
+	unsaved   unsaved
+	usage     usage
+	loaded    atomic.Bool // Open has succeeded
 
 	landings landings
 	pins     sync.Map // *pin by log index
@@ -139,6 +140,7 @@ func (s *Store) open() error {
 	if err != nil {
 		return errors.Join(fmt.Errorf("load store: %w", err), db.Close())
 	}
+	rebuilt := !pages.journal.active
 	pages.serving.Store(true)
 	replaced := s.pages.Swap(pages)
 	s.loaded.Store(true)
@@ -150,7 +152,8 @@ func (s *Store) open() error {
 		replaced.release()
 	}
 	s.startWork(st)
-	if s.small() {
+	// A crash from here on must not cost another rebuild.
+	if s.small() || rebuilt && s.refreshManifest() {
 		pages.schedule.backlog = 0
 	}
 	s.addBacklog(0)
@@ -178,12 +181,24 @@ func (s *Store) options() *pebble.Options {
 		}},
 	}
 	o.Experimental.DisableIngestAsFlushable = func() bool { return true } // the WAL holds batches only
+	o.Experimental.SpanPolicyFunc = splitByKind
 	if s.cfg.Cache != nil {
 		o.Cache = s.cfg.Cache
 	} else {
 		o.CacheSize = 2 << 20
 	}
 	return o
+}
+
+// splitByKind gives nodes and relationships files of their own. New ids are the highest, so such a file overlaps no
+// older one. With the position in it, every flush would overlap all records and have them rewritten.
+func splitByKind(start []byte) (_ pebble.SpanPolicy, end []byte, _ error) {
+	for _, bound := range []byte{prefixNode, prefixNode + 1, prefixRel, prefixRel + 1} {
+		if len(start) == 0 || start[0] < bound {
+			return pebble.SpanPolicy{}, []byte{bound}, nil
+		}
+	}
+	return pebble.SpanPolicy{}, nil, nil
 }
 
 // pebbleLog passes pebble's messages on; a fatal one ends the process.
@@ -202,6 +217,9 @@ func (s *Store) Close() error {
 	defer s.applyMu.Unlock()
 	pages := s.pages.Load()
 	defer pages.close()
+	if s.restoring {
+		return nil
+	}
 	if err := errors.Join(s.save(), s.db.Flush()); err != nil {
 		return errors.Join(fmt.Errorf("flush store: %w", err), s.db.Close())
 	}
@@ -282,6 +300,9 @@ func (st *state) loadKey(key, value []byte, seen *dedupe, defs **schema) error {
 func (s *Store) Checkpoint(dir string) (replication.Position, error) {
 	s.applyMu.Lock()
 	defer s.applyMu.Unlock()
+	if s.restoring {
+		return replication.Position{}, errRestoring
+	}
 	if err := s.save(); err != nil {
 		return replication.Position{}, err
 	}
@@ -293,24 +314,61 @@ func (s *Store) Checkpoint(dir string) (replication.Position, error) {
 
 // Restore replaces the content by the checkpoint in dir, which is moved away.
 // The move is one rename of a complete folder; finishRestore completes it after a crash.
+// If the new content cannot be opened, as on a full disk, reads see the old one and the next Apply tries again.
 func (s *Store) Restore(dir string) error {
+	if err := s.stage(dir); err != nil {
+		return fmt.Errorf("move checkpoint: %w", err)
+	}
 	s.quiesce()
 	s.applyMu.Lock()
 	defer s.applyMu.Unlock()
-	if err := s.db.Close(); err != nil {
-		return fmt.Errorf("close store: %w", err)
+	if !s.restoring {
+		s.restoring = true
+		s.pages.Load().detach()
+		if err := s.db.Close(); err != nil {
+			return fmt.Errorf("close store: %w", err)
+		}
 	}
-	s.pages.Load().detach()
+	return s.reopen()
+}
+
+// stage commits the store to a checkpoint. After an error it is as usable as before.
+func (s *Store) stage(dir string) error {
+	s.applyMu.Lock()
+	defer s.applyMu.Unlock()
+	if s.restoring {
+		if err := s.finishRestore(); err != nil {
+			return err
+		}
+	}
 	if err := (folder{s.cfg.FS, dir}).removePages(); err != nil { // only what this replica has derived is trusted
-		return fmt.Errorf("move checkpoint: %w", err)
-	}
-	if err := s.cfg.FS.Rename(dir, s.incoming()); err != nil {
-		return fmt.Errorf("move checkpoint: %w", err)
-	}
-	if err := s.finishRestore(); err != nil {
 		return err
 	}
-	return s.open()
+	return s.cfg.FS.Rename(dir, s.incoming())
+}
+
+func (s *Store) reopen() error {
+	err := s.finishRestore()
+	if err == nil {
+		err = s.open()
+	}
+	s.restoring = err != nil
+	return err
+}
+
+var errRestoring = errors.New("the installation of a checkpoint was interrupted")
+
+// resumeRestore completes a Restore that failed, before entries are applied that follow the old content.
+func (s *Store) resumeRestore() error {
+	if !s.restoring {
+		return nil
+	}
+	before := s.Applied().Index
+	err := s.reopen()
+	if err == nil && s.Applied().Index < before {
+		return errRestoring // the entries would leave a gap
+	}
+	return err
 }
 
 func (s *Store) incoming() string { return filepath.Clean(s.cfg.Dir) + ".incoming" }
@@ -333,6 +391,9 @@ func (s *Store) finishRestore() error {
 func (s *Store) Hash() ([32]byte, error) {
 	s.applyMu.Lock()
 	defer s.applyMu.Unlock()
+	if s.restoring {
+		return [32]byte{}, errRestoring
+	}
 	if err := s.save(); err != nil {
 		return [32]byte{}, err
 	}

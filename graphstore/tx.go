@@ -56,16 +56,6 @@ type Tx struct {
 	changedRels   idList[graph.RelID]
 }
 
-// idSet is a set of ids, which costs nothing while it is empty.
-type idSet[T comparable] map[T]struct{}
-
-func (s *idSet[T]) add(id T) {
-	if *s == nil {
-		*s = idSet[T]{}
-	}
-	(*s)[id] = struct{}{}
-}
-
 // Begin starts a transaction on the newest applied state. ctx ends its lock waits.
 func (s *Store) Begin(ctx context.Context, cfg TxConfig) (*Tx, error) {
 	st, holds, err := s.acquire()
@@ -157,7 +147,7 @@ func (tx *Tx) Prepare() (_ *Commit, err error) {
 	if !tx.cfg.Write || tx.writeCount == 0 {
 		return nil, nil
 	}
-	for id := range tx.deletedNodes {
+	for id := range tx.deletedNodes.all {
 		// The record is gone from the fork, but edges may point at the node from the base.
 		if tx.base.nodes.Has(uint64(id)) {
 			tx.fp.read(mix(fpEdges, uint64(id), anyOf, 0))
@@ -169,8 +159,8 @@ func (tx *Tx) Prepare() (_ *Commit, err error) {
 			}
 		}
 	}
-	if len(tx.deletedNodes) > 0 {
-		for id := range tx.createdRels {
+	if !tx.deletedNodes.empty() {
+		for id := range tx.createdRels.all {
 			if r := tx.state.relEnds(id); r.Exists {
 				for _, end := range []graph.NodeID{r.Start, r.End} {
 					if !tx.state.nodes.Has(uint64(end)) {
@@ -220,7 +210,7 @@ func (tx *Tx) checkConstraints() error {
 			continue
 		}
 		for _, id := range tx.changedNodes.sorted() {
-			if tx.state.nodes.get(uint64(id)).hasLabel(graph.LabelID(l)) {
+			if tx.state.nodes.summary(uint64(id)).hasLabel(graph.LabelID(l)) {
 				if err := tx.state.checkEntity(d, uint64(id)); err != nil {
 					return err
 				}

@@ -209,7 +209,7 @@ func (tx *Tx) NodesExist(ids []graph.NodeID, out []bool) error {
 func (tx *Tx) NodeLabels(ids []graph.NodeID, out *graph.LabelSets) error {
 	out.Reset()
 	for _, id := range ids {
-		out.Label = tx.state.nodes.get(uint64(id)).labels(out.Label)
+		out.Label = tx.state.nodes.summary(uint64(id)).labels(out.Label)
 		out.Offset = append(out.Offset, int32(len(out.Label)))
 		if tx.reading() {
 			tx.fp.read(mix(fpNodeLabel, uint64(id), anyOf))
@@ -238,7 +238,7 @@ func (tx *Tx) HasLabel(ids []graph.NodeID, label graph.LabelID, out []bool) erro
 // NodeProperty fetches one property of many nodes.
 func (tx *Tx) NodeProperty(ids []graph.NodeID, key graph.KeyID, out []graph.Value) error {
 	for i, id := range ids {
-		out[i] = tx.value(tx.state.nodes.get(uint64(id)).encoded(key))
+		out[i] = tx.value(tx.state.nodes.encoded(uint64(id), key))
 		if tx.reading() {
 			tx.fp.read(mix(fpNodeProp, uint64(id), tx.keyHash(key)))
 		}
@@ -249,7 +249,7 @@ func (tx *Tx) NodeProperty(ids []graph.NodeID, key graph.KeyID, out []graph.Valu
 // RelProperty fetches one property of many relationships.
 func (tx *Tx) RelProperty(ids []graph.RelID, key graph.KeyID, out []graph.Value) error {
 	for i, id := range ids {
-		out[i] = tx.value(tx.state.rels.get(uint64(id)).encoded(key))
+		out[i] = tx.value(tx.state.rels.encoded(uint64(id), key))
 		if tx.reading() {
 			tx.fp.read(mix(fpRelProp, uint64(id), tx.keyHash(key)))
 		}
@@ -279,13 +279,13 @@ func (tx *Tx) RelProperties(id graph.RelID, out []graph.Property) ([]graph.Prope
 	return out, nil
 }
 
-func (s *state) relEnds(id graph.RelID) graph.RelEnds { return s.rels.get(uint64(id)).ends() }
+func (s *state) relEnds(id graph.RelID) graph.RelEnds { return s.rels.summary(uint64(id)).ends() }
 
 // RelEnds gives the ends and type of each relationship. Of one that this
 // transaction has deleted, but has not made, it gives the type.
 func (tx *Tx) RelEnds(ids []graph.RelID, out []graph.RelEnds) error {
 	for i, id := range ids {
-		if out[i] = tx.state.relEnds(id); !out[i].Exists && tx.deletedRels != nil {
+		if tx.state.rels.summary(uint64(id)).readEnds(&out[i]); !out[i].Exists && !tx.deletedRels.empty() {
 			before := tx.base.relEnds(id)
 			out[i] = graph.RelEnds{Type: before.Type, Deleted: before.Exists}
 		}

@@ -11,10 +11,10 @@ import (
 func (tx *Tx) WriteCount() uint64 { return tx.writeCount }
 
 // NodeDeleted tells whether this transaction deleted the node.
-func (tx *Tx) NodeDeleted(id graph.NodeID) bool { _, ok := tx.deletedNodes[id]; return ok }
+func (tx *Tx) NodeDeleted(id graph.NodeID) bool { return tx.deletedNodes.has(id) }
 
 // RelDeleted tells whether this transaction deleted the relationship.
-func (tx *Tx) RelDeleted(id graph.RelID) bool { _, ok := tx.deletedRels[id]; return ok }
+func (tx *Tx) RelDeleted(id graph.RelID) bool { return tx.deletedRels.has(id) }
 
 // dataWrite tells whether this transaction may change data, and that it does.
 func (tx *Tx) dataWrite() error {
@@ -113,10 +113,11 @@ func (tx *Tx) SetNodeProperty(id graph.NodeID, key graph.KeyID, v graph.Value) (
 		return true, nil
 	}
 	tx.rec.op(opNodeProp, uint64(id), uint64(key))
+	valueAt := len(tx.rec.b)
 	if err := tx.rec.value(v); err != nil {
 		return false, err
 	}
-	if _, own := tx.createdNodes[id]; !own {
+	if !tx.createdNodes.has(id) {
 		tx.fp.read(mix(fpNodeProp, uint64(id), tx.keyHash(key)))
 		tx.fp.read(mix(fpNodeLabel, uint64(id), anyOf))
 		tx.fp.write(mix(fpNodeProp, uint64(id), tx.keyHash(key)))
@@ -124,7 +125,7 @@ func (tx *Tx) SetNodeProperty(id graph.NodeID, key graph.KeyID, v graph.Value) (
 	}
 	labels := n.labels(new(labelRoom)[:0])
 	tx.writeValues(labels, key, old, v)
-	tx.state.setNodeProp(id, key, v)
+	tx.state.storeNode(id, n, tx.state.writer.with(n, key, tx.rec.b[valueAt:]), key)
 	tx.changedNodes.add(id)
 	return true, tx.checkUnique(id, labels, key)
 }
@@ -261,14 +262,14 @@ func (tx *Tx) LockRel(id graph.RelID) error {
 }
 
 func (tx *Tx) lockNode(id graph.NodeID) error {
-	if _, own := tx.createdNodes[id]; own {
+	if tx.createdNodes.has(id) {
 		return nil
 	}
 	return tx.lock(fpNode, uint64(id))
 }
 
 func (tx *Tx) lockRel(id graph.RelID) error {
-	if _, own := tx.createdRels[id]; own {
+	if tx.createdRels.has(id) {
 		return nil
 	}
 	return tx.lock(fpRel, uint64(id))
@@ -290,7 +291,7 @@ func (tx *Tx) SetRelProperty(id graph.RelID, key graph.KeyID, v graph.Value) (bo
 		return false, err
 	}
 	old := r.prop(key)
-	_, own := tx.createdRels[id] // nobody else can have read it
+	own := tx.createdRels.has(id) // nobody else can have read it
 	if !own {
 		tx.fp.read(mix(fpRelProp, uint64(id), tx.keyHash(key)))
 	}
@@ -302,6 +303,7 @@ func (tx *Tx) SetRelProperty(id graph.RelID, key graph.KeyID, v graph.Value) (bo
 		return true, nil
 	}
 	tx.rec.op(opRelProp, uint64(id), uint64(key))
+	valueAt := len(tx.rec.b)
 	if err := tx.rec.value(v); err != nil {
 		return false, err
 	}
@@ -311,7 +313,7 @@ func (tx *Tx) SetRelProperty(id graph.RelID, key graph.KeyID, v graph.Value) (bo
 	}
 	ends := r.ends()
 	tx.writeRelValues(ends.Type, key, old, v)
-	tx.state.setRelProp(id, key, v)
+	tx.state.storeRel(id, r, tx.state.writer.with(r, key, tx.rec.b[valueAt:]), key)
 	tx.changedRels.add(id)
 	return true, tx.checkUniqueRel(id, ends.Type, key)
 }

@@ -106,6 +106,7 @@ func (d *Decoder) Table() Table {
 		for i := range s.present {
 			s.present[i], s.changed[i] = d.Uint()-1, d.Uint()
 			t.len += bits.OnesCount64(s.present[i])
+			s.below[i] = uint16(changed)
 			changed += bits.OnesCount64(s.changed[i])
 		}
 		s.rows = make([]string, changed)

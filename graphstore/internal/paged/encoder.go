@@ -18,6 +18,10 @@ type Encoder struct {
 // WriteManifest writes what encode describes to w, and makes all pages that it refers to durable. commit must then
 // replace the previous manifest durably; only after it succeeds are that one's pages released. One call at a time.
 func (f *File) WriteManifest(w io.Writer, encode func(*Encoder), commit func() error) error {
+	// After a failed sync the kernel may have dropped the pages, and would report the next sync as a success.
+	if f.syncErr != nil {
+		return f.syncErr
+	}
 	device, err := f.open()
 	if err != nil {
 		return err
@@ -33,8 +37,8 @@ func (f *File) WriteManifest(w io.Writer, encode func(*Encoder), commit func() e
 	if _, err := w.Write(sum.Sum(nil)); err != nil {
 		return err
 	}
-	if err := device.Sync(); err != nil {
-		return err
+	if f.syncErr = device.Sync(); f.syncErr != nil {
+		return f.syncErr
 	}
 	if err := commit(); err != nil {
 		return err

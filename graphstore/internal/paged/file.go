@@ -49,6 +49,8 @@ type File struct {
 	cfg  FileConfig
 	refs atomic.Int64 // the owner's, and one per Acquire
 
+	syncErr error // only WriteManifest uses it
+
 	ioMu   sync.RWMutex // read-locked during I/O; taken before mu
 	sealed bool         // no more writes
 	closed bool

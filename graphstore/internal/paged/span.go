@@ -14,7 +14,8 @@ type Span struct {
 	rows    []string
 	owner   *owner
 	present spanBits
-	changed spanBits // ids that are in rows, in order; "" there is a deletion
+	changed spanBits              // ids that are in rows, in order; "" there is a deletion
+	below   [SpanSize / 64]uint16 // how many of them come before each word
 }
 
 type spanBits [SpanSize / 64]uint64
@@ -22,13 +23,23 @@ type spanBits [SpanSize / 64]uint64
 func (b *spanBits) has(id uint64) bool { return b[id%SpanSize/64]&(1<<(id%64)) != 0 }
 func (b *spanBits) flip(id uint64)     { b[id%SpanSize/64] ^= 1 << (id % 64) }
 
-// rank counts the members below id.
-func (b *spanBits) rank(id uint64) int {
-	n := bits.OnesCount64(b[id%SpanSize/64] & (1<<(id%64) - 1))
-	for _, w := range b[:id%SpanSize/64] {
-		n += bits.OnesCount64(w)
+// rank counts the changed ids below id.
+func (s *Span) rank(id uint64) int {
+	word := id % SpanSize / 64
+	return int(s.below[word]) + bits.OnesCount64(s.changed[word]&(1<<(id%64)-1))
+}
+
+// insert adds the row of an id that has not changed yet.
+func (s *Span) insert(id uint64, row string) {
+	i := s.rank(id)
+	if s.rows = append(s.rows, row); i < len(s.rows)-1 {
+		copy(s.rows[i+1:], s.rows[i:])
+		s.rows[i] = row
 	}
-	return n
+	s.changed.flip(id)
+	for word := id%SpanSize/64 + 1; word < SpanSize/64; word++ {
+		s.below[word]++
+	}
 }
 
 func (s *Span) copyFor(o *owner) *Span {
@@ -104,7 +115,7 @@ func (s *Span) repack(f *File) *packed {
 		to, deltaEnd := SpanSize, len(s.rows)
 		if i+1 < len(old) {
 			to = int(old[i+1].first)
-			deltaEnd = s.changed.rank(uint64(to))
+			deltaEnd = s.rank(uint64(to))
 		}
 		if delta == deltaEnd {
 			extents, from = append(extents, e), to

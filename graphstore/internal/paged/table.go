@@ -79,7 +79,7 @@ func (t *Table) Get(id uint64) string {
 	case s == nil || !s.present.has(id):
 		return ""
 	case s.Changed(id):
-		return s.rows[s.changed.rank(id)]
+		return s.rows[s.rank(id)]
 	}
 	e := &s.packed.extents[s.packed.find(id)]
 	return e.row(e.page.bytes(), int(id%SpanSize))
@@ -167,13 +167,13 @@ func (t *Table) Set(id uint64, row string) {
 		s = s.copyFor(t.owner)
 		*slot = s
 	}
-	if i := s.changed.rank(id); s.changed.has(id) {
+	if s.changed.has(id) {
+		i := s.rank(id)
 		t.deltas += len(row) - len(s.rows[i])
 		s.rows[i] = row
 	} else {
 		t.deltas += len(row) + deltaOverhead
-		s.changed.flip(id)
-		if s.rows = slices.Insert(s.rows, i, row); len(s.rows) == spanDeltasMax {
+		if s.insert(id, row); len(s.rows) == spanDeltasMax {
 			t.crowded = append(t.crowded, id/SpanSize)
 		}
 	}
@@ -188,7 +188,9 @@ func (t *Table) Set(id uint64, row string) {
 		}
 	}
 	// Twice Settle's allowance, so that a small fork that is thrown away packs nothing.
-	t.trim(2 * t.file.deltaMax())
+	if limit := 2 * t.file.deltaMax(); t.deltas > limit {
+		t.trim(limit)
+	}
 }
 
 // Settle packs the spans that have many changes. Call it on a version that will be forked often.
