@@ -122,15 +122,21 @@ type guardedTransport struct {
 	followers *followers
 }
 
-// guard changes what a message tells of commits to what it may.
-func (t guardedTransport) guard(args *raft.AppendEntriesRequest) {
+// guard loads the payloads of a message, and changes what it tells of commits to what it may.
+func (t guardedTransport) guard(args *raft.AppendEntriesRequest) (err error) {
+	if args.Entries, err = t.log.withPayloads(args.Entries); err != nil {
+		return err
+	}
 	args.LeaderCommitIndex = t.log.onDisk(args.LeaderCommitIndex)
 	cut(args)
+	return nil
 }
 
 // AppendEntries sends entries and waits for the answer.
 func (t guardedTransport) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
-	t.guard(args)
+	if err := t.guard(args); err != nil {
+		return err
+	}
 	err := t.elector.AppendEntries(id, target, args, resp)
 	if err == nil && !resp.Success && resp.LastLog == 0 && resp.Term == args.Term && args.PrevLogEntry > 0 {
 		resp.LastLog = t.followers.g.adoptState(target, args)
@@ -157,7 +163,9 @@ type guardedPipeline struct {
 
 // AppendEntries sends entries.
 func (p guardedPipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
-	p.trans.guard(args)
+	if err := p.trans.guard(args); err != nil {
+		return nil, err
+	}
 	sent, err := p.pipeline.AppendEntries(args, resp)
 	if err == nil {
 		p.park(args)

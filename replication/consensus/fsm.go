@@ -34,10 +34,25 @@ type fsm struct {
 // Apply applies one entry.
 func (f *fsm) Apply(l *raft.Log) any { return f.ApplyBatch([]*raft.Log{l})[0] }
 
-// ApplyBatch applies a batch of raft in one call of the machine.
-func (f *fsm) ApplyBatch(ls []*raft.Log) []any {
+// ApplyBatch applies a batch of raft, in one call of the machine unless it is large.
+func (f *fsm) ApplyBatch(ls []*raft.Log) (out []any) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	for len(out) < len(ls) && f.stuck == nil {
+		part, err := f.log.withPayloads(ls[len(out):])
+		if err != nil { // committed entries stay in the log until they are applied
+			f.g.cfg.Log.cfg.OnFatal(fmt.Errorf("apply log entries of group %s: %w", f.g.cfg.Group, err))
+			panic(err)
+		}
+		if len(part) == len(ls) {
+			return f.apply(part)
+		}
+		out = append(out, f.apply(part)...)
+	}
+	return append(out, f.unapplied(make([]any, len(ls)-len(out)))...)
+}
+
+func (f *fsm) apply(ls []*raft.Log) []any {
 	entries := make([]replication.Entry, len(ls))
 	for i, l := range ls {
 		entries[i] = replication.Entry{Term: l.Term, Index: l.Index}
@@ -46,9 +61,6 @@ func (f *fsm) ApplyBatch(ls []*raft.Log) []any {
 		}
 	}
 	out := make([]any, len(ls))
-	if f.stuck != nil {
-		return f.unapplied(out)
-	}
 	f.log.awaitDisk(ls[len(ls)-1].Index)
 	began := time.Now()
 	var results []replication.Result

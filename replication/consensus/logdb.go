@@ -138,6 +138,7 @@ type groupLog struct {
 	cut         bool          // a suffix was removed, and what replaces it has not come yet
 
 	recent recentLogs
+	stubs  stubCache
 	ahead  aheadOfDisk
 }
 
@@ -384,6 +385,7 @@ func (g *groupLog) DeleteRange(first, last uint64) error {
 		return err
 	}
 	g.recent.clear()
+	defer g.stubs.clear()
 	b := g.l.db.NewBatch()
 	if err := b.DeleteRange(g.key(first), g.key(last+1), nil); err != nil {
 		return fmt.Errorf("delete log entries: %w", err)

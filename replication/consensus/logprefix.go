@@ -35,6 +35,7 @@ func (g *groupLog) discardBelow(snapshot *raft.SnapshotMeta) error {
 			return fmt.Errorf("discard the log below a snapshot: %w", err)
 		}
 		g.recent.clear()
+		g.stubs.clear()
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
