@@ -35,7 +35,7 @@ func BenchmarkFootprint(b *testing.B) {
 	const db, batch = "big", 2000
 	nodes := *relationships / degree
 	dir := b.TempDir()
-	s := newServer(b, nil, "server.directories.import="+dir)
+	s := newServer(b, *memoryMiB, "server.directories.import="+dir)
 	inBatches := func(statement string) {
 		for from := 0; from < nodes; from += batch {
 			s.run(db, "UNWIND range($x[0], $x[1] - 1) AS i "+statement, []int{from, min(from+batch, nodes), nodes})

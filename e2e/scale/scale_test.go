@@ -18,7 +18,7 @@ import (
 
 var (
 	dataMiB   = flag.Int("data-mib", 4096, "size of the text properties")
-	memoryMiB = flag.Int64("memory-mib", 1024, "resident size that no process may exceed")
+	memoryMiB = flag.Int64("memory-mib", 0, "memory limit of each process, set by a cgroup; 0 is none")
 	cacheSize = flag.String("cache", "0", "server.memory.pagecache.size")
 )
 
@@ -76,29 +76,19 @@ func verify(t *testing.T, s *server, nodes, updated int) {
 }
 
 // A database is imported, indexed, queried, updated, killed, backed up and copied to a new secondary. Every process
-// gets the soft limit that a server derives from a container of -memory-mib, and must never be larger than that
-// container. The kernel's file cache is not limited.
+// has a cgroup of -memory-mib, and finds its limit as it would in a container.
 func TestLargerThanMemory(t *testing.T) {
 	nodes, files := *dataMiB<<20/textSize, t.TempDir()
-	env := []string{fmt.Sprintf("GOMEMLIMIT=%dMiB", *memoryMiB*8/10)}
 	cache := "server.memory.pagecache.size=" + *cacheSize
-	const enable = "initial.dbms.automatically_enable_free_servers=true"
-	primary := newServer(t, env, cache, enable, "server.directories.import="+files)
+	primary := newServer(t, *memoryMiB, cache, enableServers, "server.directories.import="+files)
 	began := time.Now()
-	within := func(what string, p *os.ProcessState) {
+	report := func(what string, p *os.ProcessState) {
 		t.Logf("%4.0f s: %s: peak %d MiB, %.0f s of CPU", time.Since(began).Seconds(), what, peakBytes(p)>>20,
 			(p.UserTime() + p.SystemTime()).Seconds())
-		if peakBytes(p) > *memoryMiB<<20 {
-			t.Errorf("%s took more than %d MiB", what, *memoryMiB)
-		}
 	}
 
-	items, links := filepath.Join(files, "items.csv"), filepath.Join(files, "links.csv")
-	writeCSV(t, items, ":ID,id:long,text", nodes, func(i int) string { return fmt.Sprintf("%d,%d,%s", i, i, textOf(i)) })
-	writeCSV(t, links, ":START_ID,:END_ID,weight:long", nodes*degree, func(i int) string {
-		return fmt.Sprintf("%d,%d,%d", i/degree, neighbour(i/degree, i%degree, nodes), i%degree)
-	})
-	within("import", primary.tool("import", "big", "--to-path", files, "--nodes=Item="+items, "--relationships=LINK="+links))
+	items, links := writeTextGraph(t, files, nodes)
+	report("import", primary.tool("import", "big", "--to-path", files, "--nodes=Item="+items, "--relationships=LINK="+links))
 	check(t, errors.Join(os.Remove(items), os.Remove(links)))
 
 	primary.start()
@@ -110,23 +100,33 @@ func TestLargerThanMemory(t *testing.T) {
 	primary.run("big", "CALL db.awaitIndexes(1800)", nil)
 	verify(t, primary, nodes, 0)
 	primary.run("big", "MATCH (n:Item) WHERE n.id % 16 = 0 CALL (n) { SET n.updated = true } IN TRANSACTIONS OF 10000 ROWS", nil)
-	within("restore, index, query and update", primary.stop(syscall.SIGKILL))
+	report("restore, index, query and update", primary.stop(syscall.SIGKILL))
 
 	primary.start()
 	primary.await("big", "MATCH (n:Item {id: 16}) RETURN n.updated", "true")
 	_, cpu := primary.usage()
 	t.Logf("%4.0f s: first answer after the kill, %v of CPU", time.Since(began).Seconds(), cpu)
 	verify(t, primary, nodes, nodes/16)
-	within("backup", primary.tool("backup", "--from", primary.http, "-u", "neo4j", "-p", password, "--to-path", files, "big"))
-	within("backup check", primary.tool("backup", "check", onlyBackup(t, files)))
+	report("backup", primary.tool("backup", "--from", primary.http, "-u", "neo4j", "-p", password, "--to-path", files, "big"))
+	report("backup check", primary.tool("backup", "check", onlyBackup(t, files)))
 	check(t, os.Remove(onlyBackup(t, files)))
 
-	secondary := newServer(t, env, cache, enable, "initial.server.mode_constraint=SECONDARY", "dbms.cluster.endpoints="+primary.cluster)
+	secondary := newServer(t, *memoryMiB, cache, enableServers,
+		"initial.server.mode_constraint=SECONDARY", "dbms.cluster.endpoints="+primary.cluster)
 	secondary.mode = neo4j.AccessModeRead
 	secondary.start()
 	primary.await("system", "ALTER DATABASE big SET TOPOLOGY 1 PRIMARY 1 SECONDARY", "")
 	primary.await("system", "SHOW DATABASE big YIELD currentStatus", "online\nonline")
 	verify(t, secondary, nodes, nodes/16)
-	within("secondary", secondary.stop(syscall.SIGTERM))
-	within("recover, query, back up and copy", primary.stop(syscall.SIGTERM))
+	report("secondary", secondary.stop(syscall.SIGTERM))
+	report("recover, query, back up and copy", primary.stop(syscall.SIGTERM))
+}
+
+func writeTextGraph(t testing.TB, dir string, nodes int) (items, links string) {
+	items, links = filepath.Join(dir, "items.csv"), filepath.Join(dir, "links.csv")
+	writeCSV(t, items, ":ID,id:long,text", nodes, func(i int) string { return fmt.Sprintf("%d,%d,%s", i, i, textOf(i)) })
+	writeCSV(t, links, ":START_ID,:END_ID,weight:long", nodes*degree, func(i int) string {
+		return fmt.Sprintf("%d,%d,%d", i/degree, neighbour(i/degree, i%degree, nodes), i%degree)
+	})
+	return items, links
 }

@@ -36,18 +36,20 @@ type server struct {
 	t                   testing.TB
 	binary, dir         string
 	bolt, http, cluster string
-	env, settings       []string
+	settings            []string
+	memoryMiB           int64 // limit of each process; 0 is none
+	cgroup              string
 	process             *exec.Cmd
 	mode                neo4j.AccessMode
 	driver              neo4j.DriverWithContext
 }
 
-func newServer(t testing.TB, env []string, settings ...string) *server {
-	s := &server{t: t, binary: os.Getenv("GRATICULE_CURRENT"), env: env, settings: settings}
+func newServer(t testing.TB, memoryMiB int64, settings ...string) *server {
+	s := &server{t: t, binary: os.Getenv("GRATICULE_CURRENT"), memoryMiB: memoryMiB, settings: settings}
 	if s.binary == "" {
 		t.Skip("run by make scale-test")
 	}
-	s.dir = t.TempDir()
+	s.dir, s.cgroup = t.TempDir(), newCgroup(t, memoryMiB)
 	s.bolt, s.http, s.cluster = freeport.Address(t, "tcp"), freeport.Address(t, "tcp"), freeport.Address(t, "udp")
 	for name, address := range map[string]string{"bolt": s.bolt, "http": s.http, "cluster": s.cluster} {
 		s.settings = append(s.settings, "server."+name+".listen_address="+address, "server."+name+".advertised_address="+address)
@@ -63,15 +65,15 @@ func newServer(t testing.TB, env []string, settings ...string) *server {
 	return s
 }
 
-func (s *server) command(args ...string) *exec.Cmd {
-	cmd := exec.Command(s.binary, args...)
-	cmd.Dir, cmd.Env = s.dir, append([]string{"NEO4J_AUTH=neo4j/" + password}, s.env...)
+func (s *server) command(cgroup string, args ...string) *exec.Cmd {
+	cmd := commandIn(cgroup, s.binary, args...)
+	cmd.Dir, cmd.Env = s.dir, []string{"NEO4J_AUTH=neo4j/" + password}
 	return cmd
 }
 
 // tool runs a subcommand to its end.
 func (s *server) tool(args ...string) *os.ProcessState {
-	cmd := s.command(args...)
+	cmd := s.command(newCgroup(s.t, s.memoryMiB), args...)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		s.t.Fatalf("%v: %v\n%s", args, err, out)
 	}
@@ -83,7 +85,7 @@ func (s *server) start() {
 	check(s.t, err)
 	s.driver, err = neo4j.NewDriverWithContext("bolt://"+s.bolt, neo4j.BasicAuth("neo4j", password, ""))
 	check(s.t, err)
-	cmd := s.command("server", "--data", "data")
+	cmd := s.command(s.cgroup, "server", "--data", "data")
 	for _, setting := range s.settings {
 		cmd.Args = append(cmd.Args, "--set", setting)
 	}
@@ -110,7 +112,7 @@ func (s *server) usage() (resident int64, cpu time.Duration) {
 	check(s.t, err)
 	fields := strings.Fields(string(stat))
 	if fields[2] == "Z" {
-		s.t.Fatal("the server has exited")
+		s.t.Fatal("the server has exited, or the kernel has killed it at its memory limit")
 	}
 	var user, system, pages int64
 	_, err = fmt.Sscan(fields[13]+" "+fields[14]+" "+fields[23], &user, &system, &pages)
@@ -152,6 +154,20 @@ func (s *server) run(database, text string, x any) string {
 		s.t.Fatalf("%s: %v", text, err)
 	}
 	return rows
+}
+
+// write is run that tries again after a change of leader, as a driver's managed transaction does.
+func (s *server) write(database, text string, x any) {
+	s.t.Helper()
+	for range 5 {
+		var e *neo4j.Neo4jError
+		if _, err := s.query(database, text, x); !errors.As(err, &e) || !strings.HasSuffix(e.Code, "LeaderSwitch") {
+			check(s.t, err)
+			return
+		}
+		s.t.Log("the leader has changed")
+	}
+	s.run(database, text, x)
 }
 
 // await repeats a query until it returns want.
