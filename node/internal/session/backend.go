@@ -149,6 +149,7 @@ type tx struct {
 
 	attemptBegan time.Time            // when its snapshot was taken
 	contender    contention.Contender // its conflicts and its reservation
+	overtakes    bool                 // this attempt began with a reservation, and waits for no lock
 	identity     contention.Identity  // of an explicit one, by which its retry is recognised
 	innerRetries contention.Retries   // its inner transactions that met a conflict
 	tailAttempts int                  // of the clauses after those; 0 if they cannot be retried
@@ -318,7 +319,8 @@ func (t *tx) storeConfig(noWait bool) graphstore.TxConfig {
 		ids = &t.history.ids
 	}
 	cfg := graphstore.TxConfig{Write: t.write, IDs: ids, LockTimeout: t.n.Dynamic().LockTimeout, NoWait: noWait, Transaction: t.number}
-	cfg.Overtake = t.contender.Reserved()
+	t.overtakes = t.contender.Reserved()
+	cfg.Overtake = t.overtakes
 	if t.watched() {
 		cfg.Waits = func() func(error) { _, w := observe.StartWait(t.ctx, t.n.Traces, observe.ForLock); return w.End }
 	}

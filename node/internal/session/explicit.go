@@ -66,6 +66,9 @@ func (t *tx) run(text string, params *graph.Map) (bolt.Result, error) {
 	if err := t.snapshot(false); err != nil {
 		return nil, err
 	}
+	if !t.overtakes { // it may wait for a lock, whose owner must not wait for the statement before
+		t.contender.Release()
+	}
 	t.results++
 	r := &txResult{t: t, played: t.history.begin(p, params)}
 	r.span = t.executing(p)

@@ -133,7 +133,7 @@ const bulkChanges = 500
 // errOutdated stops a statement that is to run again under the reservation it now holds.
 var errOutdated = errors.New("the statement is outdated")
 
-// validate asks the leader about a bulk update before its client sees any result. A conflict found only at the commit
+// validate reserves the footprint of a bulk update before its client sees any result. A conflict found only at the commit
 // is left to the driver if the result changes, and drivers pause for a second or more before they retry.
 func (r *txResult) validate() error {
 	t, c := r.t, r.cursor.Counters()
@@ -144,14 +144,10 @@ func (r *txResult) validate() error {
 	changes := c.NodesCreated + c.NodesDeleted + c.RelsCreated + c.RelsDeleted + c.PropertiesSet + c.LabelsAdded +
 		c.LabelsRemoved
 	// A batch of parameters has the same result when it runs again, as a rule, so it is spared the round trip.
-	if changes < max(bulkChanges, t.history.size) || t.copy.Store.Changed() <= t.store.Position().Index {
+	if changes < max(bulkChanges, t.history.size) || t.protect() {
 		return nil
 	}
-	if !t.protect() {
-		return errOutdated
-	}
-	t.contender.Release() // this attempt waits for locks, whose owners must not wait for it
-	return nil
+	return errOutdated
 }
 
 // rewind repeats the statements before r on a snapshot that the reservation protects.
