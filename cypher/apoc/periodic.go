@@ -169,10 +169,18 @@ func changed(u *exec.Counters) *graph.Map {
 
 // run carries the action out for some rows, in one transaction.
 func (b *batches) run(rows [][]graph.Value) error {
-	tx, err := b.Begin()
-	if err != nil {
-		return err
+	before := b.updates
+	_, err := b.transact(func(tx exec.InnerTransaction) error {
+		b.updates = before
+		return b.runIn(tx, rows)
+	})
+	if err == nil {
+		b.committed += int64(len(rows))
 	}
+	return err
+}
+
+func (b *batches) runIn(tx exec.InnerTransaction, rows [][]graph.Value) (err error) {
 	run := func(p *graph.Map) error {
 		got, err := b.QueryIn(tx, b.action, p)
 		if err == nil {
@@ -191,15 +199,7 @@ func (b *batches) run(rows [][]graph.Value) error {
 		p.Put("_count", graph.Int(b.taken))
 		err = run(p)
 	}
-	if err != nil {
-		tx.Rollback()
-		return err
-	}
-	if err := tx.Commit(b.Context); err != nil {
-		return err
-	}
-	b.committed += int64(len(rows))
-	return nil
+	return err
 }
 
 func (b *batches) maps(rows [][]graph.Value) []graph.Value {
@@ -282,20 +282,21 @@ func commitLoop(c *call) ([][]graph.Value, error) {
 			return nil, context.Cause(c.Context)
 		}
 		runs++
-		tx, err := c.Begin()
-		if err != nil {
-			return nil, err
-		}
-		got, err := c.QueryIn(tx, text, c.mapping("params"))
-		if err != nil {
-			tx.Rollback()
-			if e := status.As(err); e != nil && e.Code == status.SyntaxError || errors.Is(err, context.Canceled) {
+		var got *exec.Rows
+		begun := false
+		atCommit, err := c.transact(func(tx exec.InnerTransaction) (err error) {
+			begun = true
+			got, err = c.QueryIn(tx, text, c.mapping("params"))
+			return err
+		})
+		if err != nil && !atCommit {
+			if e := status.As(err); !begun || e != nil && e.Code == status.SyntaxError || errors.Is(err, context.Canceled) {
 				return nil, err
 			}
 			errs[messageOf(err)]++
 			break
 		}
-		if err := tx.Commit(c.Context); err != nil {
+		if err != nil {
 			commitErrs[messageOf(err)]++
 			break
 		}
