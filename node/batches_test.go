@@ -80,3 +80,13 @@ func TestContendedBatchesOfServersCommit(t *testing.T) {
 		t.Errorf("the counter stands at %v, want %d", got, batches*len(c.members))
 	}
 }
+
+func TestAQueryAfterNextSeesTheBatchesBeforeIt(t *testing.T) {
+	t.Parallel()
+	c := startCluster(t, "eu")
+	const batches = "UNWIND [1, 2] AS x CALL () { CREATE (:B) } IN TRANSACTIONS RETURN count(*) AS c NEXT "
+	rows, _, err := c.autoCommit(c.driver("bolt", c.members[0]), "CYPHER 25 "+batches+"MATCH (b:B) RETURN count(b)")
+	if err != nil || rows[0].Values[0] != int64(2) {
+		t.Errorf("%v, %v", rows, err)
+	}
+}

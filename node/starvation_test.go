@@ -54,6 +54,9 @@ func TestBulkTransactionsCommitBesideSteadyWriters(t *testing.T) {
 			bulk + " RETURN i.n", // more rows than the driver pulls at once
 			"CALL () { " + bulk + " } IN TRANSACTIONS",
 			batch + bulk,
+			"CYPHER 25 " + batch + "RETURN 1 AS one NEXT " + bulk,
+			"CALL apoc.periodic.iterate('MATCH (i:Item) RETURN i', 'SET i.n = i.n + 1', {})",
+			"CALL apoc.periodic.commit('" + bulk + " RETURN 0 * count(*) LIMIT 1')",
 			batch + bulk + " RETURN i.n ORDER BY i.n",
 		} {
 			if _, _, err := c.autoCommit(d, query); err != nil {
@@ -64,8 +67,8 @@ func TestBulkTransactionsCommitBesideSteadyWriters(t *testing.T) {
 		c.run(d, bulk+" RETURN sum(i.n)", nil) // its result differs each time, so the server can retry it only early
 		runs++
 	}
-	if got := c.value(leader, "MATCH (b:Batch) RETURN count(b)"); got != int64(4) {
-		t.Errorf("%v batches were committed for 4 statements", got)
+	if got := c.value(leader, "MATCH (b:Batch) RETURN count(b)"); got != int64(6) {
+		t.Errorf("%v batches were committed for 6 statements", got)
 	}
 	stopInserts()
 	want := fmt.Sprint([][]any{{runs}, {runs + stopUpdates()}})

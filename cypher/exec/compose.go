@@ -10,7 +10,7 @@ import (
 // query compiles a query in the current scope; its columns come out in slots.
 func (c *compiler) query(q *ast.Query) *queryPlan {
 	plan := &queryPlan{distinct: q.Distinct}
-	outer, fed := c.scope, c.fed
+	outer, fed, batchClauses := c.scope, c.fed, c.batchClauses
 	for i, part := range q.Parts {
 		c.scope, c.fed = outer.clone(), fed
 		ch := c.single(part)
@@ -44,6 +44,7 @@ func (c *compiler) query(q *ast.Query) *queryPlan {
 		}
 		c.scope.keep(outer)
 		plan.updating = c.isUpdating(&ast.Query{Parts: q.Parts})
+		plan.batches, plan.nextUpdates = c.batchClauses > batchClauses, c.isUpdating(q.Next)
 		c.fed = true
 		plan.next = c.query(q.Next)
 		plan.columns, plan.returns = plan.next.columns, plan.next.returns
@@ -156,6 +157,9 @@ type queryPlan struct {
 	updating bool       // chains write before next
 	result   []int      // of the columns of next
 	unit     bool       // its rows go on though they have no columns
+
+	batches     bool // what stands before NEXT has IN TRANSACTIONS
+	nextUpdates bool
 }
 
 // resultSlots gives the slots where the columns of the whole query stand.
@@ -179,6 +183,9 @@ func (q *queryPlan) run(r *run, f frame, emit func(f frame) error) error {
 
 // runFrom runs the query over the rows that feed pushes.
 func (q *queryPlan) runFrom(r *run, feed func(push func(frame) error) error, emit func(f frame) error) error {
+	if q.next != nil && q.batches {
+		return q.runAfterBatches(r, feed, emit)
+	}
 	if q.next != nil {
 		return q.next.runFrom(r, func(push func(frame) error) error { return q.feedNext(r, feed, push) }, emit)
 	}

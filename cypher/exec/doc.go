@@ -26,7 +26,7 @@
 // # Files
 //
 //	Interface          compile.go run.go graph.go constant.go calls.go profile.go
-//	Query structure    compose.go clause.go scope.go subquery.go transactions.go unwind.go
+//	Query structure    compose.go clause.go scope.go subquery.go transactions.go tail.go unwind.go
 //	Expressions        expression.go call.go comparison.go in.go list.go label.go factor.go within.go functionaccess.go
 //	Pattern planning   pattern.go query.go statistics.go order.go build.go steps.go disjunction.go joinmatches.go
 //	Scans and seeks    access.go indexes.go seeks.go either.go ordered.go search.go

@@ -104,6 +104,8 @@ type compiler struct {
 	projected  map[string]int // texts of expressions a projection has computed, with their slots; for its ORDER BY and WHERE
 
 	userFunctions []string // called so far
+
+	batchClauses int // IN TRANSACTIONS compiled so far
 }
 
 type failure struct{ err *status.Error }

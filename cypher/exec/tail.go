@@ -11,9 +11,9 @@ import (
 // TailRetrier is implemented by a Host that can retry a tail: the updating clauses after the last clause that commits
 // transactions of its own. The whole statement cannot run again, because those commits stay.
 type TailRetrier interface {
-	// RetryTail is called when the tail has run to its end or to err, and before any of its rows is sent. If the
-	// attempt cannot commit, it discards the attempt's writes and returns true; Renew then begins the next one.
-	RetryTail(err error) bool
+	// BeginTail returns what to call after each attempt, with its error and before any of its rows is sent. If the
+	// attempt cannot commit, retry discards its writes and returns true; Renew then begins the next one.
+	BeginTail() (retry func(err error) bool)
 }
 
 // isTail reports whether clauses update the graph without committing transactions of their own.
@@ -43,9 +43,9 @@ func (s *renewed) runTail(host TailRetrier) error {
 	out := &heldRows{rowBuffer{r: r}}
 	defer out.close()
 	defer s.rows.close()
-	counters, warnings := r.counters, r.warnings
+	counters, warnings, retry := r.counters, r.warnings, host.BeginTail()
 	err := s.attemptTail(out)
-	for host.RetryTail(err) {
+	for retry(err) {
 		out.close()
 		r.counters, r.warnings = counters, warnings
 		r.standing, r.arrivals, r.limits = nil, nil, nil
@@ -71,6 +71,33 @@ func (s *renewed) attemptTail(out sink) error {
 		return s.next.push(row)
 	})
 	if err != nil && err != error(s.enough) {
+		return err
+	}
+	return s.next.done()
+}
+
+// runAfterBatches is runFrom for a query with IN TRANSACTIONS before NEXT: what follows sees their commits.
+func (q *queryPlan) runAfterBatches(r *run, feed func(push func(frame) error) error, emit func(frame) error) error {
+	s := &renewed{
+		eagerSink: eagerSink{rows: rowBuffer{r: r}, enough: &errEnough{}}, last: callbackSink(emit), tail: q.nextUpdates,
+		rest: func(last sink) sink { return &querySink{heldRows{rowBuffer{r: r}}, q.next, last} },
+	}
+	if err := q.feedNext(r, feed, s.push); err != nil {
+		return err
+	}
+	return s.done()
+}
+
+// querySink runs a query over all of its input.
+type querySink struct {
+	heldRows
+	query *queryPlan
+	next  sink
+}
+
+func (s *querySink) done() error {
+	defer s.close()
+	if err := s.query.runFrom(s.r, s.each, s.next.push); err != nil {
 		return err
 	}
 	return s.next.done()

@@ -58,6 +58,7 @@ func (c *compiler) inTransactions(t *ast.InTransactions, plan *queryPlan, result
 		status = c.bind(t.Status.Value, anyVar)
 	}
 	c.alone = true
+	c.batchClauses++
 	return func(r *run, next sink, enough *errEnough) sink {
 		return &batchSink{r: r, next: next, enough: enough, plan: plan, results: results, size: rows, concurrent: concurrent, onError: t.OnError, status: status, retry: t.Retry, retryFor: retryFor}
 	}

@@ -152,7 +152,7 @@ type tx struct {
 	overtakes    bool                 // this attempt began with a reservation, and waits for no lock
 	identity     contention.Identity  // of an explicit one, by which its retry is recognised
 	innerRetries contention.Retries   // its inner transactions that met a conflict
-	tailAttempts int                  // of the clauses after those; 0 if they cannot be retried
+	innerBegun   atomic.Int64         // how many inner transactions it has begun
 	duplicate    bool                 // its idempotency key was committed before
 }
 

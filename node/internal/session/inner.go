@@ -51,8 +51,8 @@ func (t *host) Begin(ctx context.Context) (exec.InnerTransaction, error) {
 	}
 	t.innerMu.Lock()
 	t.contender.Release() // it would delay its own inner transactions
-	t.tailAttempts = 0
 	t.innerMu.Unlock()
+	t.innerBegun.Add(1)
 	contender, _ := t.innerRetries.Recall(contention.Identity{})
 	if contender.Starving() {
 		contender.Reserve(ctx, t.copy.LeaderReservations())
@@ -71,14 +71,13 @@ func (t *host) Begin(ctx context.Context) (exec.InnerTransaction, error) {
 // batches: they see what those committed, and may write. One that has written, or
 // that another result reads, goes on.
 func (t *host) Renew() (exec.Graph, error) {
-	if t.store != nil { // nil after RetryTail
+	if t.store != nil { // nil when a tail is retried
 		if !(*tx)(t).renewable(1) {
 			return t.grants.On(t.def).Over(t.store), nil
 		}
 		t.store.Close()
 		t.store = nil
 	}
-	t.tailAttempts++
 	if err := (*tx)(t).snapshot(false); err != nil {
 		return nil, err
 	}

@@ -109,12 +109,19 @@ func (t *tx) protect() bool {
 	return !t.store.Written() || t.contender.Protect(t.ctx, t.copy.LeaderReservations(), t.attempt())
 }
 
-// RetryTail implements exec.TailRetrier. Drivers retry explicit transactions themselves.
-func (h *host) RetryTail(err error) bool {
+// BeginTail implements exec.TailRetrier. Drivers retry explicit transactions themselves. A retry must neither discard
+// writes from before the tail nor repeat inner transactions.
+func (h *host) BeginTail() func(error) bool {
 	t := (*tx)(h)
+	clean, inner, attempts := !t.explicit() && !t.store.Written(), t.innerBegun.Load(), 0
+	return func(err error) bool {
+		attempts++
+		return clean && t.innerBegun.Load() == inner && attempts <= replaysMax && t.store != nil && t.retryTail(err)
+	}
+}
+
+func (t *tx) retryTail(err error) bool {
 	switch {
-	case t.explicit() || t.store == nil || t.tailAttempts == 0 || t.tailAttempts > replaysMax:
-		return false
 	case retryable(err):
 		t.contender.Lost(t.attempt())
 		t.contender.Reserve(t.ctx, t.copy.LeaderReservations())
