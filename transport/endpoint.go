@@ -146,7 +146,11 @@ func (e *Endpoint) RTT(server string) (time.Duration, bool) {
 	if l == nil || server == "" {
 		return 0, false
 	}
-	rtt := l.conn.ConnectionStats().SmoothedRTT
+	stats := l.conn.ConnectionStats()
+	rtt := stats.SmoothedRTT
+	if stats.LatestRTT > 0 { // a stall of either server stays in the average for dozens of packets
+		rtt = min(rtt, stats.LatestRTT)
+	}
 	return rtt, rtt > 0
 }
 

@@ -14,13 +14,16 @@ const (
 	nearerAfter = time.Minute
 )
 
-// farthest is the longest round trip of the last minute or so.
+// farthest is the longest round trip of the last minute or so that two looks in a row have found. A single long one
+// is a server that was frozen, which must not slow down the next election.
 type farthest struct {
-	rtt time.Duration
-	at  time.Time
+	rtt      time.Duration
+	at       time.Time
+	previous time.Duration
 }
 
 func (f *farthest) see(rtt time.Duration, now time.Time) time.Duration {
+	rtt, f.previous = min(rtt, f.previous), rtt
 	if rtt >= f.rtt || now.Sub(f.at) > nearerAfter {
 		f.rtt, f.at = rtt, now
 	}

@@ -36,3 +36,13 @@ func TestTimeoutsFollowTheRoundTrips(t *testing.T) {
 		}
 	})
 }
+
+func TestOneStallDoesNotLengthenTimeouts(t *testing.T) {
+	var f farthest
+	f.see(1, time.Time{})
+	for i, look := range []struct{ rtt, want time.Duration }{{1, 1}, {900, 1}, {1, 1}, {30, 1}, {40, 30}, {1, 30}} {
+		if got := f.see(look.rtt, time.Time{}); got != look.want {
+			t.Errorf("look %d: %d, want %d", i, got, look.want)
+		}
+	}
+}
