@@ -7,15 +7,11 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-const (
-	// largeWrite is from how many bytes on a write of the log may outlast a leader's lease.
-	largeWrite = 1 << 20
-	// writeSpeed is the least that is expected of a disk, in bytes a second.
-	writeSpeed = 8 << 20
-)
+// writeSpeed is the least that is expected of a disk, in bytes a second. Any write may take slowWrite.
+const writeSpeed = 8 << 20
 
-// busy tells that a member stores large entries. It handles no message meanwhile, and
-// its leader would lose the lease over each large transaction. As the term cannot change
+// busy tells that a member stores entries. It handles no message meanwhile, and its leader
+// would lose the lease over each large transaction or slow fsync. As the term cannot change
 // until then, heartbeats of that term are answered in its place: for as long as such a
 // write takes on a slow disk, so that one that hangs is still noticed.
 type busy struct{ until atomic.Pointer[time.Time] }
@@ -31,10 +27,7 @@ func (b *busy) storing(es []*raft.Log) (ended func()) {
 
 // writing notes that raft's main loop is about to write size bytes.
 func (b *busy) writing(size int64) (ended func()) {
-	if size < largeWrite {
-		return func() {}
-	}
-	until := time.Now().Add(time.Duration(float64(size) / writeSpeed * float64(time.Second)))
+	until := time.Now().Add(max(slowWrite, time.Duration(float64(size) / writeSpeed * float64(time.Second))))
 	b.until.Store(&until)
 	return func() { b.until.Store(nil) }
 }

@@ -1,0 +1,28 @@
+package consensus
+
+import (
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+)
+
+func TestASlowFsyncLeavesTheLeader(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var together, takes atomic.Int64
+		var leader *Group
+		for _, s := range carriers(t, &together, 1, func() vfs.FS { return slowDisk{vfs.NewMem(), &takes} }) {
+			if g := s.groups["group-0"]; g.IsLeader() {
+				leader = g
+			}
+		}
+		term := leader.Term()
+		takes.Store(int64(800 * time.Millisecond))
+		_, _, err := leader.Propose([]byte("small")).Wait(t.Context())
+		if err != nil || leader.Term() != term || !leader.IsLeader() {
+			t.Errorf("the leader of term %d did not stay: %v", term, err)
+		}
+	})
+}
