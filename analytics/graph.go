@@ -152,12 +152,13 @@ func Union(j *Job, n int, graphs ...*Graph) *Graph {
 	return out
 }
 
-// Induced returns the subgraph of the given nodes, numbered by their place in the list.
-func (g *Graph) Induced(j *Job, nodes []Node) *Graph {
+// Induced returns the subgraph of the given nodes, numbered by their place in the list. If keep is not nil, it
+// chooses among the relationships by their position in Targets.
+func (g *Graph) Induced(j *Job, nodes []Node, keep func(int) bool) *Graph {
 	place := Places(g.Nodes(), nodes)
 	out := g.filter(j, nodes, func(_ int, u Node, kept []int) []int {
 		for i, v := range g.Neighbours(u) {
-			if place[v] != None {
+			if place[v] != None && (keep == nil || keep(g.Offsets[u]+i)) {
 				kept = append(kept, i)
 			}
 		}
@@ -211,6 +212,16 @@ func (g *Graph) filter(j *Job, nodes []Node, choose func(worker int, u Node, kep
 		}
 	})
 	return out
+}
+
+// Matching returns those of n nodes that pass a test, ascending.
+func Matching(j *Job, n int, test func(u int) bool) (nodes []Node) {
+	for u := range n {
+		if j.tick(u); test(u) {
+			nodes = append(nodes, Node(u))
+		}
+	}
+	return nodes
 }
 
 // Places returns for each of n nodes its index in a list, None if it is not listed.

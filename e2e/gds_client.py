@@ -97,6 +97,23 @@ def catalog(graph):
             assert session.run("MATCH (n:Stop) RETURN sum(n.copy)").value() == [4 * NODES]
 
 
+def derived_graphs(graph):
+    def derive(procedure, *args, **config):
+        return call(procedure, *((graph, "derived") if V2 else ("derived", graph)), *args, **config)
+
+    with derive("graph.filter", "n.k < $k", "r:LINK AND r.w = 1.0", parameters={"k": 10}) as part:
+        assert (part.node_count(), part.relationship_count()) == (10, 18)
+    for method in ("rwr", "cnarw"):
+        with derive(f"graph.sample.{method}", samplingRatio=0.5) as sample:
+            assert sample.node_count() == NODES / 2
+    for mode in ("mutate", "write"):
+        result = call(f"graph.{'nodeLabels' if V2 else 'nodeLabel'}.{mode}", graph, "Early", nodeFilter="n.k < 5")
+        assert field(result, "nodeLabelsWritten") == 5
+    assert len(gds.run_cypher("MATCH (n:Early) RETURN n.k")) == 5
+    with gds.graph.generate("derived", 100, 3) as generated:
+        assert generated.relationship_count() == 300
+
+
 def other_projections():
     query = "MATCH (a:Stop)-[:LINK]->(b) RETURN gds.graph.project('rows', a, b)"
     rows, _ = call("graph.project.cypher" if V2 else "graph.cypher.project", query)
@@ -128,6 +145,7 @@ def main():
     node_algorithms(graph)
     pair_algorithms(graph)
     catalog(graph)
+    derived_graphs(graph)
     gds.graph.drop(graph)
     other_projections()
     gds.close()

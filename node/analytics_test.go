@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -126,4 +127,19 @@ func TestAnalyticsRespectsPrivileges(t *testing.T) {
 func TestAnalyticsCanBeForbiddenOnPrimaries(t *testing.T) {
 	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.Analytics.SecondariesOnly = true }, "eu")
 	analyst{t: t, driver: c.driver("neo4j", c.members[0])}.expect("CALL gds.graph.project('g', '*', '*')", "gds.secondaries_only")
+}
+
+func TestAnalyticsJobsAreSpansOfTheCallersTrace(t *testing.T) {
+	r := startReceiver(t)
+	c := startCluster(t, "eu", "eu")
+	a := analyst{t: t, driver: c.driver("bolt", c.members[0])}
+	eventually(t, time.Minute, "a graph on the secondary", func() bool {
+		return a.ask("CALL gds.graph.generate('g', 10, 2) YIELD nodes") == "[[10]]"
+	})
+	id := fmt.Sprintf("%032x", 0x6d5)
+	c.run(a.driver, "CALL gds.wcc.stats('g')", nil, neo4j.ExecuteQueryWithTransactionConfig(
+		neo4j.WithTxMetadata(map[string]any{"traceparent": "00-" + id + "-00f067aa0ba902b7-01"})))
+	eventually(t, time.Minute, "the span of the job", func() bool {
+		return slices.Contains(r.trace(id), c.members[1].cfg.Name+" gds.job")
+	})
 }

@@ -11,6 +11,8 @@ import (
 
 // Builder collects a projection from nodes and relationships that come in any order.
 type Builder struct {
+	Synthetic bool // of the projection
+
 	reserve func(bytes int64) error
 	credit  int64 // reserved and not used yet
 
@@ -35,6 +37,15 @@ func NewBuilder(reserve func(bytes int64) error) *Builder {
 	return &Builder{
 		reserve: reserve, number: map[int64]analytics.Node{}, labels: map[string][]analytics.Node{},
 		properties: map[string]*collectedProperty{}, types: map[string]*collectedType{},
+	}
+}
+
+// EstimateBuilder returns what a Builder reserves for one label and one directed type, with so many properties each.
+func EstimateBuilder(nodes, nodeProperties, relationships, relationshipProperties int64) Estimate {
+	return Estimate{
+		Nodes: nodes, Relationships: relationships,
+		Bytes: nodes*(20+8*nodeProperties) + relationships*(4+8*relationshipProperties),
+		Peak:  nodes*(116+64*nodeProperties) + relationships*(18+26*relationshipProperties),
 	}
 }
 
@@ -120,6 +131,7 @@ func (b *Builder) AddRelationship(source, target analytics.Node, typ string, pro
 // Build makes the projection, within j.Run, and uses the builder up. undirected lists types, or Any.
 func (b *Builder) Build(j *analytics.Job, undirected []string) (*Projection, error) {
 	p, n := newProjection(), len(b.number)
+	p.Synthetic = b.Synthetic
 	p.IDs = slices.AppendSeq(make(IDs, 0, n), maps.Keys(b.number))
 	slices.Sort(p.IDs)
 	arrival := make([]analytics.Node, n)

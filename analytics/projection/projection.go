@@ -29,6 +29,8 @@ type Projection struct {
 	Labels        map[string][]analytics.Node // ascending
 	Properties    map[string]Property
 	Relationships map[string]Relationships
+	// Synthetic says that IDs were made up, so that they must not be taken for nodes of the database.
+	Synthetic bool
 }
 
 // IDs are the database's ids of nodes, ascending.
@@ -71,9 +73,19 @@ func newProjection() *Projection {
 	}
 }
 
+// Numbered returns a synthetic projection of the nodes 0..n-1.
+func Numbered(n int) *Projection {
+	p, nodes := newProjection(), make([]analytics.Node, n)
+	p.IDs, p.Labels[Unnamed], p.Synthetic = make(IDs, n), nodes, true
+	for u := range n {
+		p.IDs[u], nodes[u] = int64(u), analytics.Node(u)
+	}
+	return p
+}
+
 // Clone returns a projection whose maps may be changed.
 func (p *Projection) Clone() *Projection {
-	return &Projection{p.IDs, maps.Clone(p.Labels), maps.Clone(p.Properties), maps.Clone(p.Relationships)}
+	return &Projection{p.IDs, maps.Clone(p.Labels), maps.Clone(p.Properties), maps.Clone(p.Relationships), p.Synthetic}
 }
 
 // RelationshipCount counts the relationships of all types; an undirected one counts twice.

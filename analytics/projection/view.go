@@ -108,7 +108,7 @@ func (s Selection) View(j *analytics.Job) *View {
 	v := &View{Selection: s, Graph: analytics.Union(j, len(p.IDs), graphs...), IDs: p.IDs}
 	if !s.allNodes() {
 		v.nodes = p.Nodes(s.Labels)
-		v.Graph, v.IDs = v.Graph.Induced(j, v.nodes), pick(p.IDs, v.nodes, 0)
+		v.Graph, v.IDs = v.Graph.Induced(j, v.nodes, nil), pick(p.IDs, v.nodes, 0)
 	}
 	return v
 }

@@ -7,12 +7,17 @@ import (
 
 // Call is a place where a query calls a procedure or function. A server looks at these to decide where the query runs.
 type Call struct {
-	Name  string
-	first ast.Expr
+	Name string
+	args []ast.Expr
 }
 
-// FirstArgument returns the first argument if it is a literal, a parameter or an entry of one, and otherwise null.
-func (c Call) FirstArgument(params *graph.Map) graph.Value { return valueBeforeRun(c.first, params) }
+// Argument returns argument i if it is a literal, a parameter or an entry of one, and otherwise null.
+func (c Call) Argument(i int, params *graph.Map) graph.Value {
+	if i >= len(c.args) {
+		return graph.Null
+	}
+	return valueBeforeRun(c.args[i], params)
+}
 
 func valueBeforeRun(e ast.Expr, params *graph.Map) (v graph.Value) {
 	switch e := e.(type) {
@@ -29,9 +34,5 @@ func valueBeforeRun(e ast.Expr, params *graph.Map) (v graph.Value) {
 }
 
 func (c *compiler) noteCall(name string, args []ast.Expr) {
-	call := Call{Name: name}
-	if len(args) > 0 {
-		call.first = args[0]
-	}
-	c.calls = append(c.calls, call)
+	c.calls = append(c.calls, Call{name, args})
 }

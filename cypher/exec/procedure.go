@@ -136,6 +136,9 @@ func (c *compiler) callProcedure(cl *ast.CallProcedure, standalone bool) (stage,
 	p := c.procs[strings.ToLower(cl.Name.Value)]
 	if p == nil || p.Name != cl.Name.Value && strings.EqualFold(p.Name, cl.Name.Value) {
 		e := status.New(status.ProcedureNotFound, "50N42", "There is no procedure with the name `%s` registered for this database instance. Please ensure you've spelled the procedure name correctly and that the procedure is properly deployed.", cl.Name.Value)
+		if strings.HasPrefix(cl.Name.Value, "gds.") && c.procs["gds.list"] != nil {
+			e.Message += " Graticule has a part of GDS built in and loads no plugins: CALL gds.list() shows what it supports."
+		}
 		e.Detail = "ProcedureNotFound"
 		panic(failure{e}) // Neo4j names no place
 	}

@@ -149,7 +149,7 @@ func (a algorithm) procedures() (out []procedure) {
 			run: func(c *call) error { return a.request(c, m).execute() },
 		}, procedure{
 			name: name + ".estimate", description: "Estimates the memory of " + name + ".",
-			inputs: "graphNameOrConfiguration :: ANY, algoConfiguration :: MAP", columns: estimateColumns,
+			inputs: estimateInputs, columns: estimateColumns,
 			run: func(c *call) error { return a.request(c, m).estimate() },
 		})
 	}

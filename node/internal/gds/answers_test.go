@@ -35,9 +35,9 @@ type sample struct {
 }
 
 var samples = []sample{
-	{"Sparse", 40, 45, false, 1, "project algorithms paths simple catalog"},
+	{"Sparse", 40, 45, false, 1, "project algorithms paths simple catalog subgraphs"},
 	{"Dense", 25, 160, false, 1, "project algorithms paths simple"},
-	{"Multi", 16, 70, true, 1, "project algorithms paths catalog errors"},
+	{"Multi", 16, 70, true, 1, "project algorithms paths catalog subgraphs errors"},
 	{"Large", 300, 900, true, 1, "project algorithms paths"},
 	{"Isolated", 5, 0, false, 1, "project algorithms paths"},
 	{"Empty", 0, 0, false, 1, "empty"},

@@ -55,6 +55,7 @@ type call struct {
 	caller  Caller
 	name    string
 	args    []graph.Value
+	writes  bool // to the database
 
 	columns    []string
 	row        []graph.Value
@@ -82,7 +83,7 @@ func (s *Service) declare(p procedure) *exec.Procedure {
 	out.Call, out.Batches = nil, p.writes
 	out.Stream = func(pc *exec.ProcedureContext, args []graph.Value, emit func([]graph.Value) error) (err error) {
 		c := s.newCall(pc, p.name, args, len(out.Inputs))
-		c.columns, c.sink = out.Outputs, emit
+		c.columns, c.sink, c.writes = out.Outputs, emit, p.writes
 		defer func() { c.end(err) }()
 		for i, v := range args {
 			kind, checked := argumentKinds[out.InputTypes[i]]

@@ -86,6 +86,10 @@ func (c *call) open(user string) (*namedGraph, *projection.Projection, error) {
 	if g == nil {
 		return nil, nil, notFound(name, c.caller.Database)
 	}
+	if c.writes && g.data.Synthetic {
+		return nil, nil, invalid("Graph `%s` does not support the `write` mode: it was generated, or projected from "+
+			"integers instead of nodes, so its ids need not be those of the database.", name)
+	}
 	g.users++
 	c.cleanups = append(c.cleanups, func(error) {
 		s.mu.Lock()

@@ -14,12 +14,12 @@ import (
 // columnTypes lists the columns of each type. All others are of type INTEGER.
 var columnTypes = map[string]string{
 	"FLOAT": "score similarity totalCost modularity localClusteringCoefficient averageClusteringCoefficient density " +
-		"heapPercentageMin heapPercentageMax",
+		"heapPercentageMin heapPercentageMax averageDegree",
 	"BOOLEAN": "didConverge exists isLicensed enabled running",
 	"STRING": "graphName database databaseLocation memoryUsage requiredMemory treeView nodeProperty relationshipType " +
 		"relationshipProperty nodeQuery relationshipQuery gdsVersion key details name description signature type " +
 		"username jobId taskName progress progressBar status elapsedTime transactionId server listenAddress " +
-		"advertisedListenAddress",
+		"advertisedListenAddress fromGraphName nodeFilter relationshipFilter nodeLabel",
 	"MAP": "configuration centralityDistribution communityDistribution componentDistribution similarityDistribution " +
 		"degreeDistribution nodeProjection relationshipProjection schema schemaWithOrientation mapView deletedProperties",
 	"LIST<INTEGER>":  "nodeIds intermediateCommunityIds",
@@ -28,13 +28,17 @@ var columnTypes = map[string]string{
 	"PATH":           "path",
 	"ZONED DATETIME": "creationTime modificationTime",
 	"LOCAL TIME":     "timeStarted",
-	"ANY":            "propertyValue value",
+	"ANY":            "propertyValue value relationshipDistribution",
 }
 
-// declareColumns writes the outputs of a signature.
+// declareColumns writes the outputs of a signature. name:TYPE overrides columnTypes.
 func declareColumns(names string) string {
 	out := strings.Fields(names)
 	for i, name := range out {
+		if strings.Contains(name, ":") {
+			out[i] = strings.Replace(name, ":", " :: ", 1)
+			continue
+		}
 		out[i] = name + " :: INTEGER"
 		for typ, columns := range columnTypes {
 			if strings.Contains(columns, name) && slices.Contains(strings.Fields(columns), name) {

@@ -64,6 +64,7 @@ func communities() []algorithm {
 	}, {
 		name: "kcore", description: "Finds the innermost k-core of each node.", undirected: true, sequential: true,
 		rows: "nodeId coreValue", summary: "WRITTEN degeneracy MILLIS " + timingColumns,
+		weighted: true, // GDS accepts a weight and ignores it
 		configure: func(*config, mode) task {
 			return task{footprint{perNode: 20}, func(in *input) (result, error) {
 				cores, degeneracy := analytics.KCore(in.job, in.Graph)

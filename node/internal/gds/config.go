@@ -235,6 +235,14 @@ func (c *config) nodes(key string) (ids []int64) {
 	return ids
 }
 
+// parameters reads the parameters of a query or filter; nil for none.
+func (c *config) parameters() *graph.Map {
+	if v := c.get("parameters"); c.is("parameters", v, "Map", graph.KindMap) {
+		return v.AsMap()
+	}
+	return nil
+}
+
 // job reads the keys of all jobs. `sudo` does not lift the memory limit, which protects other users.
 func (c *config) job(concurrencyKey string) jobOptions {
 	o := jobOptions{id: c.name("jobId"), workers: c.positive(concurrencyKey, 4)}

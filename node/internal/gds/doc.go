@@ -4,7 +4,8 @@
 //   - catalog.go keeps the graphs of this server; cluster.go finds those of others; route.go chooses the server on
 //     which a statement runs.
 //   - scheduler.go admits jobs by threads and memory; call.go runs one.
-//   - project*.go make graphs; graphs.go and properties.go list, read, write back and drop them.
+//   - project*.go, generate.go and subgraphs.go make graphs; graphs.go, properties.go, labels.go and undirected.go
+//     list, read, change, write back and drop them.
 //   - algorithm.go turns the description of an algorithm (centrality.go, community.go, paths.go, similarity.go,
 //     embedding.go) into a procedure for each mode.
 //

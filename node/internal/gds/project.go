@@ -12,6 +12,7 @@ import (
 
 const (
 	configInput      = "configuration = {} :: MAP"
+	estimateInputs   = "graphNameOrConfiguration :: ANY, algoConfiguration :: MAP"
 	projectedColumns = "graphName nodeCount relationshipCount projectMillis"
 	estimateColumns  = "requiredMemory treeView mapView bytesMin bytesMax nodeCount relationshipCount " +
 		"heapPercentageMin heapPercentageMax"
@@ -43,13 +44,17 @@ func projectProcedures() []procedure {
 		name: "gds.graph.project.cypher", description: "Makes a named graph of the rows of two queries.",
 		inputs:  "graphName :: STRING, nodeQuery :: STRING, relationshipQuery :: STRING, " + configInput,
 		columns: "nodeQuery relationshipQuery " + projectedColumns, run: projectQueries,
+	}, {
+		name: "gds.graph.project.cypher.estimate", description: "Runs two queries to estimate the memory of their graph.",
+		inputs: "nodeQuery :: STRING, relationshipQuery :: STRING, " + configInput, columns: estimateColumns,
+		run: estimateQueries,
 	}}
 }
 
 func projectNative(c *call) error {
 	name, err := graphName(c.args[0])
 	cfg := newConfig(c.args[3])
-	options, spec := cfg.job("readConcurrency"), readSpec(cfg, c.args[1], c.args[2])
+	options, spec := c.projectionJob(cfg), readSpec(cfg, c.args[1], c.args[2])
 	if err := cmp.Or(err, cfg.done()); err != nil {
 		return err
 	}
@@ -75,6 +80,14 @@ func projectNative(c *call) error {
 	return c.emitFields(row.with(cfg.echo))
 }
 
+// projectionJob reads the keys of all jobs that make a graph.
+func (c *call) projectionJob(cfg *config) jobOptions {
+	if user := cfg.name("username"); user != "" && user != c.caller.User {
+		cfg.fail(invalid("A new graph belongs to its caller. To make one for `%s`, impersonate that user.", user))
+	}
+	return cfg.job("readConcurrency")
+}
+
 func (c *call) startProjection(name string, options jobOptions) error {
 	if err := c.start(options); err != nil {
 		return err
@@ -85,6 +98,11 @@ func (c *call) startProjection(name string, options jobOptions) error {
 // fictitiousMax bounds the sizes that an estimate may be asked for, so that its arithmetic cannot overflow.
 const fictitiousMax = 1 << 42
 
+// fixedCount gives each label or type the size n.
+func fixedCount(n int) func(string) int64 {
+	return func(string) int64 { return int64(min(max(n, 0), fictitiousMax)) }
+}
+
 // estimateProjection takes the sizes from the database, or from nodeCount and relationshipCount if they are given.
 func (c *call) estimateProjection(cfg *config, nodes, relationships graph.Value) (projection.Estimate, error) {
 	n, m := cfg.integer("nodeCount", -1, -1, fictitiousMax), cfg.integer("relationshipCount", -1, -1, fictitiousMax)
@@ -92,13 +110,12 @@ func (c *call) estimateProjection(cfg *config, nodes, relationships graph.Value)
 	if fictitious {
 		nodes, relationships = cmp.Or(nodes, value(projection.Any)), cmp.Or(relationships, value(projection.Any))
 	}
-	workers, spec := c.workers(cfg.job("readConcurrency")), readSpec(cfg, nodes, relationships)
+	workers, spec := c.workers(c.projectionJob(cfg)), readSpec(cfg, nodes, relationships)
 	if err := cfg.done(); err != nil {
 		return projection.Estimate{}, err
 	}
 	if fictitious {
-		count := func(n int) func(string) int64 { return func(string) int64 { return int64(max(n, 0)) } }
-		return spec.Estimate(workers, count(n), count(m)), nil
+		return spec.Estimate(workers, fixedCount(n), fixedCount(m)), nil
 	}
 	loader, err := projection.NewLoader(c.Graph, spec)
 	if err != nil {

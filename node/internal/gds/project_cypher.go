@@ -62,7 +62,7 @@ func (p *rowProjection) start(name, configuration graph.Value) error {
 		return graph.Null, err
 	})
 	c, cfg := p.call, newConfig(configuration)
-	options := cfg.job("readConcurrency")
+	options := c.projectionJob(cfg)
 	p.cfg, p.undirected = cfg, cfg.names("undirectedRelationshipTypes")
 	cfg.names("inverseIndexedRelationshipTypes")
 	_, cfg.echo["query"] = c.session.Statement()
@@ -132,6 +132,7 @@ func (p *rowProjection) node(role string, v, labels, properties graph.Value) ana
 	id, err := nodeID(role, v)
 	u, known := p.builder.Find(id)
 	if !known && err == nil {
+		p.builder.Synthetic = p.builder.Synthetic || v.Kind() != graph.KindNode
 		if labels.IsTrue() && v.Kind() == graph.KindNode {
 			labels, _ = p.context.Entities.Labels(v.NodeID())
 		} else if labels == graph.False {
@@ -164,10 +165,10 @@ func (c *call) build(name string, b *projection.Builder, undirected []string, cf
 func projectQueries(c *call) error {
 	name, err := graphName(c.args[0])
 	cfg := newConfig(c.args[3])
-	options, validate := cfg.job("readConcurrency"), cfg.flag("validateRelationships", true)
-	parameters := newConfig(cfg.get("parameters"))
-	cfg.echo.with(fields{"nodeQuery": c.args[1], "relationshipQuery": c.args[2], "parameters": parameters.given.Keys()})
-	if err := cmp.Or(err, cfg.done(), parameters.err); err != nil {
+	options, validate := c.projectionJob(cfg), cfg.flag("validateRelationships", true)
+	parameters := cfg.parameters()
+	cfg.echo.with(fields{"nodeQuery": c.args[1], "relationshipQuery": c.args[2], "parameters": parameters.Keys()})
+	if err := cmp.Or(err, cfg.done()); err != nil {
 		return err
 	}
 	if err := c.startProjection(name, options); err != nil {
@@ -197,10 +198,10 @@ func projectQueries(c *call) error {
 		}
 		return nil
 	}
-	if err := c.eachRow(c.text(1), parameters.given, addNode, "id", "labels"); err != nil {
+	if err := c.eachRow(c.text(1), parameters, addNode, "id", "labels"); err != nil {
 		return err
 	}
-	if err := c.eachRow(c.text(2), parameters.given, addRelationship, "source", "target", "type"); err != nil {
+	if err := c.eachRow(c.text(2), parameters, addRelationship, "source", "target", "type"); err != nil {
 		return err
 	}
 	row, err := c.build(name, b, nil, cfg)
@@ -210,21 +211,48 @@ func projectQueries(c *call) error {
 	return c.emitFields(row.with(cfg.echo))
 }
 
+// estimateQueries counts the rows and columns of both queries. nodeCount and relationshipCount override the rows.
+func estimateQueries(c *call) error {
+	cfg := newConfig(c.args[2])
+	c.projectionJob(cfg)
+	parameters := cfg.parameters()
+	n, m := cfg.integer("nodeCount", -1, -1, fictitiousMax), cfg.integer("relationshipCount", -1, -1, fictitiousMax)
+	cfg.flag("validateRelationships", true)
+	err := cfg.done()
+	measure := func(query string, given int, named ...string) (rows, properties int64) {
+		if err == nil {
+			err = c.eachRow(query, parameters, func(_ []graph.Value, others *graph.Map) error {
+				rows, properties = rows+1, int64(others.Len())
+				return nil
+			}, named...)
+		}
+		if given >= 0 {
+			rows = int64(given)
+		}
+		return rows, properties
+	}
+	nodes, nodeProperties := measure(c.text(0), n, "id", "labels")
+	relationships, relationshipProperties := measure(c.text(1), m, "source", "target", "type")
+	if err != nil {
+		return err
+	}
+	return c.emitEstimate(projection.EstimateBuilder(nodes, nodeProperties, relationships, relationshipProperties))
+}
+
 // eachRow runs a read-only query. use gets the named columns of each row in order, and the others as a map.
 func (c *call) eachRow(text string, params *graph.Map, use func([]graph.Value, *graph.Map) error, named ...string) error {
 	_, err := exec.Within(c.Functions(), func(pc *exec.ProcedureContext) (graph.Value, error) {
-		rows, err := pc.Query(text, params)
 		chosen, others := make([]graph.Value, len(named)), graph.NewMap(0)
-		for r := 0; err == nil && r < len(rows.Values); r++ {
+		_, err := pc.Each(text, params, func(rows *exec.Rows, row []graph.Value) error {
 			for i, column := range rows.Columns {
 				if at := slices.Index(named, column); at >= 0 {
-					chosen[at] = rows.Values[r][i]
+					chosen[at] = row[i]
 				} else {
-					others.Put(column, rows.Values[r][i])
+					others.Put(column, row[i])
 				}
 			}
-			err = use(chosen, others)
-		}
+			return use(chosen, others)
+		})
 		return graph.Null, err
 	})
 	return err

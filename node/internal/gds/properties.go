@@ -1,7 +1,6 @@
 package gds
 
 import (
-	"cmp"
 	"maps"
 	"math"
 	"slices"
@@ -66,10 +65,6 @@ func propertyProcedures() []procedure {
 	}, {
 		name: "gds.graph.relationships.drop", description: "Removes a relationship type from a graph.",
 		inputs: ofType, columns: "graphName relationshipType deletedRelationships deletedProperties", run: dropRelationships,
-	}, {
-		name: "gds.graph.relationships.toUndirected", description: "Adds an undirected copy of a relationship type.",
-		inputs:  "graphName :: STRING, " + configInput,
-		columns: "inputRelationships relationshipsWritten mutateMillis " + timingColumns, run: toUndirected,
 	}}
 }
 
@@ -333,56 +328,4 @@ func dropRelationships(c *call) error {
 		properties[p.Name] = len(r.Graph.Targets)
 	}
 	return c.emit(c.args[0], c.args[1], value(len(r.Graph.Targets)), value(properties))
-}
-
-func toUndirected(c *call) error {
-	cfg := newConfig(c.args[1])
-	from, aggregation := cfg.name(cfg.require("relationshipType")), cfg.get("aggregation")
-	spec := projection.RelationshipSpec{
-		Name: cfg.name(cfg.require("mutateRelationshipType")), Orientation: analytics.Undirected,
-	}
-	byProperty := newConfig(graph.Null)
-	if aggregation.Kind() == graph.KindMap {
-		byProperty = newConfig(aggregation)
-	} else {
-		spec.Aggregation = projection.Aggregation(cfg.option("aggregation", aggregation, aggregations))
-	}
-	g, p, err := c.startOn(cfg, false)
-	if err != nil {
-		return err
-	}
-	in, err := relationshipsOf(p, from)
-	for _, x := range in.Properties {
-		chosen := projection.Aggregation(byProperty.choice(x.Name, aggregations...))
-		x.Key, x.Aggregation = x.Name, cmp.Or(chosen, spec.Aggregation, x.Aggregation)
-		spec.Properties = append(spec.Properties, x)
-	}
-	if err := cmp.Or(err, byProperty.done(), checkNewType(p, spec.Name)); err != nil {
-		return err
-	}
-	if in.Graph.Undirected {
-		return invalid("The relationship type `%s` is undirected already.", from)
-	}
-	var out projection.Relationships
-	err = c.compute(7*in.Graph.Bytes(), func(j *analytics.Job) (err error) {
-		edges := in.Graph.Edges()
-		for i, x := range spec.Properties {
-			if x.Aggregation == projection.Count && in.Properties[i].Aggregation != projection.Count {
-				edges.Properties[i] = slices.Repeat([]float64{1}, len(edges.Targets))
-			}
-		}
-		out, err = spec.Build(j, len(p.IDs), edges)
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	if err := c.addRelationships(g, spec.Name, out); err != nil {
-		return err
-	}
-	return c.emitFields(fields{
-		"inputRelationships": len(in.Graph.Targets), "relationshipsWritten": len(out.Graph.Targets),
-		"preProcessingMillis": 0, "computeMillis": time.Since(c.job.began), "postProcessingMillis": 0, "mutateMillis": 0,
-		"configuration": cfg.echo,
-	})
 }

@@ -29,14 +29,23 @@ var anywhere = []string{
 	"gds.graph.list", "gds.graph.exists", "gds.graph.drop", "gds.util.asNode", "gds.util.asNodes",
 }
 
+// projects tells whether a procedure or function makes a graph that is not part of another.
+func projects(name string) bool {
+	return strings.HasPrefix(name, projectFunction) || name == generateProcedure
+}
+
 // NeedsOf looks at the calls of a statement.
 func NeedsOf(calls []exec.Call, params *graph.Map) (n Needs) {
 	for _, c := range calls {
 		if !strings.HasPrefix(c.Name, "gds.") || slices.Contains(anywhere, c.Name) {
 			continue
 		}
-		switch name, err := graphName(c.FirstArgument(params)); {
-		case strings.HasPrefix(c.Name, "gds.graph.project"):
+		at := 0
+		if c.Name == filterProcedure || c.Name == rwrProcedure || c.Name == cnarwProcedure {
+			at = 1 // a subgraph is made where its source is
+		}
+		switch name, err := graphName(c.Argument(at, params)); {
+		case projects(c.Name):
 			n.Projects = true
 		case err == nil:
 			n.uses = append(n.uses, use{c.Name, name})

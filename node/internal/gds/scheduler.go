@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -44,7 +43,7 @@ func (j *Job) Status() string {
 }
 
 // Projects tells whether the job makes a graph.
-func (j *Job) Projects() bool { return strings.HasPrefix(j.Procedure, projectFunction) }
+func (j *Job) Projects() bool { return projects(j.Procedure) }
 
 func (j *Job) progress() float64 {
 	if j.state.Load() == delivering {

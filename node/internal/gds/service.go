@@ -86,7 +86,8 @@ func New(cfg Config) *Service {
 
 // Procedures returns the gds.* procedures.
 func (s *Service) Procedures() []*exec.Procedure {
-	all := slices.Concat(projectProcedures(), graphProcedures(), propertyProcedures(), systemProcedures())
+	all := slices.Concat(projectProcedures(), generateProcedures(), subgraphProcedures(), graphProcedures(),
+		propertyProcedures(), labelProcedures(), undirectedProcedures(), systemProcedures())
 	for _, a := range slices.Concat(centralities(), communities(), pathFinders(), similarities(), embeddings()) {
 		all = append(all, a.procedures()...)
 	}

@@ -131,6 +131,9 @@ func TestNamesResolveAcrossServers(t *testing.T) {
 	candidates[1].Tagged = true
 	routes(project, "c")
 	routes(use, "b")
+	routes("CALL gds.graph.filter('h', 'g', '*', '*')", "b")
+	routes("CALL gds.graph.sample.rwr('h', 'g')", "b")
+	routes("CALL gds.graph.generate('h', 10, 2)", "c")
 	routes("WITH 'g' AS name RETURN gds.util.nodeProperty(name, 0, 'k')", "b")
 	c.refuses(project, "already exists")
 	c.refuses(use, "held by server server-b")

@@ -96,6 +96,19 @@ func (b *batch) setProperty(id int64, name string, column projection.Column, u a
 	return err
 }
 
+func (b *batch) addLabel(id int64, name string) error {
+	if found, err := b.exist(id, id); !found || err != nil {
+		return err
+	}
+	label, err := b.EnsureLabel(name)
+	if err != nil {
+		return err
+	}
+	b.written++
+	_, err = b.AddLabel(graph.NodeID(id), label)
+	return err
+}
+
 func (b *batch) createRelationship(source, target int64, typ string, properties *graph.Map) error {
 	if found, err := b.exist(source, target); !found || err != nil {
 		return err
