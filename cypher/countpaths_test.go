@@ -176,3 +176,60 @@ func BenchmarkTagsOfAClass(b *testing.B) {
 		})
 	}
 }
+
+func TestCountedPairsEqualEnumeratedOnes(t *testing.T) {
+	m, r, counted := newTangle(t, 100, 600), rand.New(rand.NewPCG(7, 8)), 0
+	m.answer("MATCH (n) SET n.x = [0, 0.0, -0.0, 1, true, false, 'a', '', [1], [2], date('2020-01-01'), null][n.k % 12]")
+	m.answer("CREATE INDEX FOR (n:N) ON (n.v)")
+	m.answer("CALL db.awaitIndexes()")
+	for i := range 150 {
+		match := drawn(r, "", "", "OPTIONAL ", "UNWIND [1, 2] AS x ") + "MATCH " + randomTree(r, 2+r.IntN(2)) +
+			drawn(r, "", "", "", ", (n0)-->(n1)", ", (n2)--(n2)") +
+			drawn(r, "", "", " WHERE n0.v < n2.v", " WHERE n0.x = n2.x AND n1.v > 1", " WHERE n0 <> n2 AND r2.w > 0",
+				" WHERE id(n0) < id(n2)", " WHERE n0.v = 1 OR n0.v = n2.v", " WHERE any(n1 IN [n0] WHERE n1.v = n2.v)")
+		result := drawn(r, "count(n2)", "n0.v, n2.v, count(*)", "n0.v, n1.v, count(n2)", "n0, sum(n2.v), max(n2.k)",
+			"valueType(n0.x), toStringOrNull(n2.x), n2.x = [1], sum(n2.v)", "n0.none, n2.none, count(*)",
+			"labels(n0), count(DISTINCT n2.v), count(*)", "sum(CASE n0.v WHEN 1 THEN n2.v ELSE n0.k END)",
+			"toStringOrNull(n2.x), n2.v, count(*)")
+		if query := match + " RETURN " + result; m.plans(query, "CountPaths") {
+			if m.Workers = nil; i%2 == 0 {
+				m.Workers = &exec.Workers{Limit: 2, Rows: 1}
+			}
+			m.same(drawn(r, "", "", "PROFILE ")+query, match+" WITH * RETURN "+result)
+			counted++
+		}
+	}
+	if counted < 40 {
+		t.Errorf("only %d patterns were counted", counted)
+	}
+}
+
+func TestCountedPairsWithManyDistinctValues(t *testing.T) {
+	m := newTangle(t, 7000, 0)
+	m.answer(`MATCH (n) SET n.k = n.k % 6000 WITH collect(n) AS all UNWIND range(0, 27999) AS i
+		WITH all[i / 4] AS a, all[i * 31 % 6997] AS b CREATE (a)-[:X]->(b)`)
+	const match, result = "MATCH (a)-->(c)-->()-->() WHERE a.k < c.k ", "RETURN a.v, sum(c.k), count(*)"
+	if m.same(match+result, match+"WITH * "+result); !m.plans(match+result, "CountPaths") {
+		t.Error("the pattern was enumerated")
+	}
+	if m.plans("MATCH (a)-->()-->(c) WHERE a.k < c.k RETURN count(*)", "CountPaths") {
+		t.Error("nodes that all differ were classified, which is slower than enumerating")
+	}
+}
+
+func TestCountedChainsEqualEnumeratedOnes(t *testing.T) {
+	m, r, counted := newTangle(t, 100, 500), rand.New(rand.NewPCG(9, 10)), 0
+	for range 80 {
+		match := "MATCH p = (a)" + drawn(r, "-[*2]->", "-[*1..2]-", "<-[:X*..3]-", "-[:X*2..3]-", "-[:X]->{1,2}", "-[*0..2]->",
+			"-[*2 {w: 1}]->", "-[:Y*1..2]->()<-[:X*1..2]-", "-[*1..2]->(:A)<--") + drawn(r, "(b)", "(b:A)") +
+			drawn(r, "", "", "", " WHERE a <> b", " WHERE a.v < b.v", " WHERE all(n IN nodes(p) WHERE n.v > 1)",
+				" WHERE all(x IN relationships(p) WHERE x.w > 0)", " WHERE length(p) = 2")
+		result := " RETURN " + drawn(r, "count(p)", "b.v, count(p)", "a.v, sum(b.v)", "length(p), count(p)")
+		if m.same(match+result, match+" WITH *"+result); m.plans(match+result, "CountPaths") {
+			counted++
+		}
+	}
+	if counted < 15 {
+		t.Errorf("only %d patterns were counted", counted)
+	}
+}

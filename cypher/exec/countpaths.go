@@ -13,6 +13,10 @@ import (
 // tooMany is where counts saturate.
 const tooMany = math.MaxInt64
 
+func tooManyMatches() error {
+	return status.New(status.ArithmeticError, "22003", "The pattern has too many matches to count in an INTEGER.")
+}
+
 func addCounts(a, b int64) int64 { return int64(min(uint64(a)+uint64(b), tooMany)) }
 
 func multiplyCounts(a, b int64) int64 {
@@ -30,7 +34,11 @@ func (c *countPlan) rows(r *run, next push) push {
 
 // chunks is the step CountPaths.
 func (c *countPlan) chunks(r *run, next push) take {
+	if c.far != c.root {
+		return c.pairs(r, next)
+	}
 	slot := c.p.nodes[c.root].slot
+	groups := rootGroups{classes: newClassifier(r, c.reads, slot)}
 	var terms []*vertexCounter
 	for _, t := range c.terms {
 		terms = append(terms, c.counter(r, t.Root))
@@ -52,15 +60,21 @@ func (c *countPlan) chunks(r *run, next push) take {
 			}
 		}
 		if bound == tooMany {
-			return status.New(status.ArithmeticError, "22003", "The pattern has too many matches to count in an INTEGER.")
+			return tooManyMatches()
 		}
-		if !c.p.needed[slot] { // one row stands for them all
-			for _, n := range counts[1:] {
-				counts[0] += n
+		firsts, err := groups.firstOfClass(nodes)
+		if err != nil {
+			return err
+		}
+		for i, first := range firsts {
+			if first != i {
+				counts[first], counts[i] = counts[first]+counts[i], 0
 			}
-			counts = counts[:1]
 		}
 		for i, n := range counts {
+			if n == 0 {
+				continue
+			}
 			if err := r.times(n, ch.row(i), next); err != nil {
 				return err
 			}
@@ -98,16 +112,26 @@ func passing(filters []slotFilter, f frame, l lane) (lane, error) {
 
 // vertexCounter counts the matches of a vertex, and all below it, at nodes.
 type vertexCounter struct {
-	r        *run
+	countCache
 	filters  []slotFilter
 	branches []*branchCounter
-	holder   *int64
-	known    []*countPage // by node id; nil where nothing is known
-	full     bool         // there is no memory for more pages
 
-	live, missing         []graph.NodeID
-	places                []int
-	counts, factor, found []int64
+	live           []graph.NodeID
+	places         []int
+	counts, factor []int64
+}
+
+// countCache remembers a number that is not negative for each node.
+type countCache struct {
+	r        *run
+	holder   *int64
+	compute  func(f frame, nodes []graph.NodeID) ([]int64, error)
+	required bool         // it may take more than an operator's share of memory
+	known    []*countPage // by node id; nil where nothing is known
+	refusal  error        // of memory for another page
+
+	missing []graph.NodeID
+	found   []int64
 }
 
 // countPage holds the complement of each count that is known, and else 0.
@@ -116,25 +140,30 @@ type countPage [countPageSize]int64
 const countPageSize = 512
 
 func (c *countPlan) counter(r *run, v *pathcount.Vertex) *vertexCounter {
-	out := &vertexCounter{r: r, filters: r.filtersOf(c.nodeSieves(r, v)), holder: r.holder}
-	edge := func(e pathcount.Edge) *edgeReader {
-		types, exists := r.types(slices.Compact(slices.Sorted(slices.Values(e.Types))))
-		return &edgeReader{r: r, Edge: e, types: types, exists: exists, filters: r.filtersOf(c.relSieves(e))}
-	}
+	out := &vertexCounter{filters: r.filtersOf(c.nodeSieves(r, v))}
+	out.countCache = countCache{r: r, holder: r.holder, compute: out.count}
 	for _, e := range v.Loops { // first, since they leave the fewest nodes
-		out.branches = append(out.branches, &branchCounter{edges: []*edgeReader{edge(e)}, loop: true})
+		loop := c.branch(r, e)
+		loop.loop, out.branches = true, append(out.branches, loop)
 	}
 	for _, b := range v.Branches {
-		branch := &branchCounter{}
-		for _, e := range b.Edges {
-			branch.edges = append(branch.edges, edge(e))
-		}
+		branch := c.branch(r, b.Edges...)
 		if !c.byDegree(r, b) {
 			branch.child = c.counter(r, b.Child)
 		}
 		out.branches = append(out.branches, branch)
 	}
 	return out
+}
+
+func (c *countPlan) branch(r *run, edges ...pathcount.Edge) *branchCounter {
+	b := &branchCounter{}
+	for _, e := range edges {
+		reader := &edgeReader{r: r, Edge: e, filters: r.filtersOf(c.relSieves(e))}
+		reader.types, reader.exists = r.types(slices.Compact(slices.Sorted(slices.Values(e.Types))))
+		b.edges = append(b.edges, reader)
+	}
+	return b
 }
 
 // count returns the count at each node. It is valid until the next call.
@@ -168,8 +197,8 @@ func (v *vertexCounter) count(f frame, nodes []graph.NodeID) ([]int64, error) {
 	return v.counts, v.r.check()
 }
 
-// lookUp is count for nodes that come again and again: each is counted once, as far as there is memory to remember it.
-func (v *vertexCounter) lookUp(f frame, nodes []graph.NodeID) ([]int64, error) {
+// lookUp returns the number of each node. It computes each once, as far as there is memory to remember it.
+func (v *countCache) lookUp(f frame, nodes []graph.NodeID) ([]int64, error) {
 	v.found, v.missing = slices.Grow(v.found[:0], len(nodes))[:len(nodes)], v.missing[:0]
 	found, known := v.found, v.known
 	for i, id := range nodes {
@@ -186,7 +215,7 @@ func (v *vertexCounter) lookUp(f frame, nodes []graph.NodeID) ([]int64, error) {
 	}
 	slices.Sort(v.missing)
 	v.missing = slices.Compact(v.missing)
-	counts, err := v.count(f, v.missing)
+	counts, err := v.compute(f, v.missing)
 	if err != nil {
 		return nil, err
 	}
@@ -210,22 +239,30 @@ func (v *vertexCounter) lookUp(f frame, nodes []graph.NodeID) ([]int64, error) {
 }
 
 // page returns the page of a node; nil if there is no memory for it.
-func (v *vertexCounter) page(id graph.NodeID) *countPage {
+func (v *countCache) page(id graph.NodeID) *countPage {
 	at := int(id / countPageSize)
 	if at < len(v.known) && v.known[at] != nil {
 		return v.known[at]
 	}
 	more := max(at+1-len(v.known), 0)
 	bytes := int64(8 * (countPageSize + more))
-	if v.full = v.full || v.r.outgrown(v.r.kept+bytes) || v.r.grow(bytes) != nil; v.full {
+	if v.refusal != nil || !v.required && v.r.outgrown(v.r.kept+bytes) {
 		return nil
 	}
-	if v.holder != nil {
-		*v.holder += bytes
+	if v.refusal = v.hold(bytes); v.refusal != nil {
+		return nil
 	}
 	v.known = append(v.known, make([]*countPage, more)...)
 	v.known[at] = new(countPage)
 	return v.known[at]
+}
+
+func (v *countCache) hold(bytes int64) error {
+	err := v.r.grow(bytes)
+	if err == nil && v.holder != nil {
+		*v.holder += bytes
+	}
+	return err
 }
 
 // branchCounter counts the matches of a branch or a self-loop.
@@ -238,10 +275,14 @@ type branchCounter struct {
 	ways         []int64
 }
 
+func (b *branchCounter) impossible() bool {
+	return slices.ContainsFunc(b.edges, func(e *edgeReader) bool { return !e.exists })
+}
+
 // count sets out, which is zero, to the count at each node.
 func (b *branchCounter) count(f frame, nodes []graph.NodeID, out []int64) error {
 	switch e := b.edges[0]; {
-	case len(nodes) == 0 || slices.ContainsFunc(b.edges, func(e *edgeReader) bool { return !e.exists }):
+	case len(nodes) == 0 || b.impossible():
 		return nil
 	case b.loop:
 		return e.addLoops(f, nodes, 1, out)

@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
@@ -10,14 +11,16 @@ import (
 	"graticule/graph"
 )
 
-// When the aggregates behind a pattern read at most one of its nodes, the pattern need not be enumerated: CountPaths
-// gives one row for each such node, weighted by its number of matches (package pathcount, and countpaths.go).
+// When the aggregates behind a pattern read at most two of its nodes, the pattern need not be enumerated: CountPaths
+// gives rows of these nodes only, weighted by their number of matches (package pathcount, countpaths.go for one node,
+// and countpairs.go for two).
 
 // Costs in the units of package plan, where a row that passes a step costs 1.
 const (
 	countSetupCost = 1000 // below this, enumerating is as quick
 	countNodeCost  = 0.3
 	countRelCost   = 0.1
+	countRowCost   = 4 // weighted rows go one at a time, enumerated ones in chunks
 )
 
 // weighable tells whether an aggregate can take a row that stands for many.
@@ -38,50 +41,64 @@ func differs(e ast.Expr) bool {
 
 // countPlan is a pattern that is counted.
 type countPlan struct {
-	p     *pattern
-	preds map[int][]predicate // by the slot of the one element that they read
-	root  int
-	terms []pathcount.Term
+	p         *pattern
+	preds     map[int][]predicate // by the slot of the one element that they read
+	across    []predicate         // on two nodes; checked on the weighted rows
+	reads     []variableRead      // by these and by what follows
+	root, far int                 // the nodes that are read; equal if there is at most one
+	terms     []pathcount.Term
 }
 
-// countable describes the pattern for counting. Each condition must read one element and no earlier variable, so that
+// countable describes the pattern for counting. Each condition must read no earlier variable, so that
 // what is counted at a node holds for the whole run.
-func (pl *planner) countable() (shape pathcount.Pattern, preds map[int][]predicate, ok bool) {
+func (pl *planner) countable() (shape pathcount.Pattern, c countPlan, ok bool) {
 	p := pl.p
 	if !p.weighable || p.repeatable || p.dynamic || pl.r.writes || len(p.hints) > 0 ||
 		len(p.rels) == 0 || len(p.rels) > pathcount.RelsMax {
-		return shape, nil, false
+		return shape, c, false
 	}
 	varies := func(e propEquals) bool { return len(e.deps) > 0 }
 	if slices.ContainsFunc(p.paths, func(b pathBinding) bool { return pl.wanted(b.slot) }) ||
 		slices.ContainsFunc(p.nodes, func(n *patternNode) bool { return n.bound || slices.ContainsFunc(n.props, varies) }) {
-		return shape, nil, false
+		return shape, c, false
 	}
-	shape.Nodes, preds = len(p.nodes), map[int][]predicate{}
+	shape.Nodes, c = len(p.nodes), countPlan{p: p, preds: map[int][]predicate{}, reads: slices.Clone(p.reads)}
 	for _, x := range p.rels {
-		if !x.plainWalk() || x.variable || x.bound || pl.wanted(x.slot) || len(x.reads)+len(x.stops) > 0 ||
+		if !x.plainWalk() || x.variable && !x.unrollable(p) || x.bound || pl.wanted(x.slot) || len(x.reads)+len(x.stops) > 0 ||
 			slices.ContainsFunc(x.props, varies) {
-			return shape, nil, false
+			return shape, c, false
 		}
 		shape.Rels = append(shape.Rels, pathcount.Rel{
 			From: pl.at[x.from.slot], To: pl.at[x.to.slot], Direction: x.direction, Types: x.types,
 		})
+		if x.variable {
+			shape.Chains = append(shape.Chains, pathcount.Chain{Rel: len(shape.Rels) - 1, Min: int(x.min), Max: int(x.max)})
+		}
 	}
 	for _, pr := range p.preds {
 		switch elements := pl.elements(pr.deps); {
 		case len(elements) != len(pr.deps):
-			return shape, nil, false
+			return shape, c, false
 		case len(elements) == 1:
 			for slot := range pr.deps {
-				preds[slot] = append(preds[slot], pr)
+				c.preds[slot] = append(c.preds[slot], pr)
 			}
 		case pr.differs && len(elements) == 2 && elements[1] < len(p.nodes):
 			shape.Unequal = append(shape.Unequal, [2]int(elements))
+		case len(elements) == 2 && elements[1] < len(p.nodes) && !pr.searches:
+			c.across, c.reads = append(c.across, pr), append(c.reads, pr.reads...)
 		default:
-			return shape, nil, false
+			return shape, c, false
 		}
 	}
-	return shape, preds, true
+	return shape, c, true
+}
+
+// unrollable tells whether a relationship of variable length is no more than a few chains of single ones.
+func (x *patternRel) unrollable(p *pattern) bool {
+	return 1 <= x.min && x.min <= x.max && x.max <= pathcount.RelsMax && !x.walk && x.test == nil &&
+		len(x.props)+len(x.moreSlots()) == 0 &&
+		!slices.ContainsFunc(p.preds, func(pr predicate) bool { return pr.deps[x.slot] })
 }
 
 // plainWalk tells whether x is a relationship of fixed or variable length, and no search or repeated pattern.
@@ -94,7 +111,7 @@ func (pl *planner) countPaths(limit float64) (ops []op) {
 	if limit < countSetupCost || pl.counted() != nil {
 		return nil
 	}
-	shape, preds, ok := pl.countable()
+	shape, common, ok := pl.countable()
 	if !ok {
 		return nil
 	}
@@ -102,28 +119,50 @@ func (pl *planner) countPaths(limit float64) (ops []op) {
 	for _, x := range pl.p.rels {
 		titles = append(titles, x.title())
 	}
+	var read []int
+	for i, n := range pl.p.nodes {
+		if slices.ContainsFunc(common.reads, func(x variableRead) bool { return x.slot == n.slot }) {
+			read = append(read, i)
+		}
+	}
+	if len(read) > 2 || len(read) == 2 && pairBytesPerNode*pl.stats.Nodes("") > float64(pl.r.account.share()) {
+		return nil
+	}
 	for i, root := range pl.p.nodes {
-		if slices.ContainsFunc(pl.p.nodes, func(n *patternNode) bool { return n != root && pl.wanted(n.slot) }) {
+		if len(read) > 0 && !slices.Contains(read, i) {
 			continue
 		}
-		c := &countPlan{p: pl.p, preds: preds, root: i, terms: shape.Terms(i)}
+		c := common
+		if c.root, c.far, c.terms = i, i, shape.Terms(i); len(read) == 2 {
+			c.far = read[0] + read[1] - i
+		}
 		if c.terms == nil {
 			return nil
 		}
-		start := pl.beside(&pattern{nodes: []*patternNode{root}, preds: preds[root.slot]})
+		alone := *root // without the seeks for values of the far node
+		alone.seeks = slices.DeleteFunc(slices.Clone(root.seeks), seek.varies)
+		start := pl.beside(&pattern{nodes: []*patternNode{&alone}, preds: c.preds[root.slot]})
 		access := plan.Best(start.query(), pl.stats)
 		cost := countSetupCost + access.Cost
 		for _, t := range c.terms {
-			cost += c.cost(pl, t.Root, access.Rows)
+			cost += c.spineCost(pl, t.Root, access.Rows)
+		}
+		if cost < limit && c.far != c.root {
+			cost += countRowCost * c.pairRows(pl, access.Rows)
 		}
 		if cost < limit {
 			limit, ops = cost, append(start.build(start.actions(access)), op{
 				name: "CountPaths", details: strings.Join(titles, ", "), rows: access.Rows, build: c.rows, absorb: c.chunks,
 			})
+			for _, pr := range c.across {
+				ops = append(ops, op{name: "Filter", details: pr.text, rows: access.Rows, build: filterStep(pr.test)})
+			}
 		}
 	}
 	return ops
 }
+
+func (s seek) varies() bool { return len(s.deps) > 0 || slices.ContainsFunc(s.either, seek.varies) }
 
 // beside returns a planner for another pattern, whose plan is valid as long as that of pl.
 func (pl *planner) beside(p *pattern) *planner {
@@ -132,21 +171,67 @@ func (pl *planner) beside(p *pattern) *planner {
 	return other
 }
 
+// spineCost estimates walking from v to the far node, and counting all else, when v is reached so many times.
+func (c *countPlan) spineCost(pl *planner, v *pathcount.Vertex, visits float64) float64 {
+	aside, onward := v.Split(c.far)
+	all := pl.stats.Nodes("")
+	cost := c.cost(pl, aside, min(visits, all))
+	switch {
+	case c.far == c.root || len(v.Loops) > 0:
+		return cost
+	case onward != nil:
+		rels := visits * c.degree(pl, v, onward.Edges[0])
+		return cost + countRelCost*rels*float64(len(onward.Edges)) + c.spineCost(pl, onward.Child, rels)
+	}
+	return cost + countNodeCost*all // classes pay only where nodes are reached repeatedly
+}
+
+// pairRows estimates the weighted rows for so many roots. There are no statistics of distinct values, so it follows
+// the spine from one chunk of roots and classifies both ends. If that fails, it assumes a row for each visit.
+func (c *countPlan) pairRows(pl *planner, roots float64) float64 {
+	r, root, sample := pl.r, c.p.nodes[c.root], make([]graph.NodeID, chunkRows)
+	label, known := r.rarest(root.must)
+	if !known {
+		return 0
+	}
+	cursor := r.nodesWith(label)
+	n, err := cursor.Next(sample)
+	err, sample = errors.Join(err, cursor.Close()), sample[:n]
+	groups, visits := roots*newClassifier(r, c.reads, root.slot).variety(sample), roots
+	for v := c.terms[0].Root; !slices.Contains(v.Nodes, c.far); {
+		_, onward := v.Split(c.far)
+		e, reached := onward.Edges[0], graph.Adjacency{}
+		types, _ := r.types(e.Types)
+		request := graph.ExpandRequest{Sources: sample, Direction: e.Direction, Types: types, Limit: chunkRows}
+		err = errors.Join(err, r.graph.Expand(&request, &reached))
+		v, visits, sample = onward.Child, visits*c.degree(pl, v, e), reached.Neighbour
+	}
+	if variety := newClassifier(r, c.reads, c.p.nodes[c.far].slot).variety(sample); err == nil && variety < 0.5 {
+		return min(visits, groups*variety*float64(len(sample)))
+	}
+	return visits
+}
+
+func (c *countPlan) degree(pl *planner, v *pathcount.Vertex, e pathcount.Edge) float64 {
+	label := ""
+	if i := v.Nodes[0]; i < len(c.p.nodes) && len(c.p.nodes[i].must) > 0 {
+		label = c.p.nodes[i].must[0]
+	}
+	return pl.stats.Degree(label, e.Direction, e.Types)
+}
+
 // cost estimates counting v at so many nodes.
 func (c *countPlan) cost(pl *planner, v *pathcount.Vertex, nodes float64) float64 {
-	cost, label := countNodeCost*nodes, ""
+	cost := countNodeCost * nodes
 	if len(v.Loops) > 0 { // few nodes have one
 		return cost
-	}
-	if must := c.p.nodes[v.Nodes[0]].must; len(must) > 0 {
-		label = must[0]
 	}
 	for _, b := range v.Branches {
 		if c.byDegree(pl.r, b) {
 			cost += countNodeCost * nodes
 			continue
 		}
-		rels := nodes * pl.stats.Degree(label, b.Edges[0].Direction, b.Edges[0].Types)
+		rels := nodes * c.degree(pl, v, b.Edges[0])
 		cost += countRelCost*rels*float64(len(b.Edges)) + c.cost(pl, b.Child, min(rels, pl.stats.Nodes("")))
 	}
 	return cost
@@ -167,7 +252,7 @@ type slotSieve struct {
 // nodeSieves returns the conditions of a vertex, but for those of the root, which were checked when it was found.
 func (c *countPlan) nodeSieves(r *run, v *pathcount.Vertex) (out []slotSieve) {
 	for _, i := range v.Nodes {
-		if i == c.root {
+		if i == c.root || i >= len(c.p.nodes) {
 			continue
 		}
 		n := c.p.nodes[i]
@@ -184,6 +269,9 @@ func (c *countPlan) nodeSieves(r *run, v *pathcount.Vertex) (out []slotSieve) {
 
 func (c *countPlan) relSieves(e pathcount.Edge) (out []slotSieve) {
 	for _, i := range e.Rels {
+		if i >= len(c.p.rels) {
+			continue
+		}
 		x := c.p.rels[i]
 		if x.test != nil || len(x.props) > 0 {
 			accepts := predicate{test: func(r *run, f frame) (graph.Value, error) {

@@ -30,6 +30,7 @@ type pattern struct {
 	counting bool
 	// weighable tells that a row may stand for many, whatever is computed of it.
 	weighable bool
+	reads     []variableRead // how the needed slots are used
 
 	wish    *orderWish
 	ordered bool // what follows may rest on the order of its rows: a run keeps its plan
@@ -134,6 +135,7 @@ type predicate struct {
 	eachRel    bool
 	eachDeps   map[int]bool
 
+	reads        []variableRead
 	differs      bool          // it is a <> b of two variables
 	alternatives [][]predicate // of a disjunction, each a conjunction; nil: it is not worth splitting
 }

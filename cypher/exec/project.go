@@ -495,7 +495,6 @@ func (c *compiler) inform(p *pattern, optional bool, proj *ast.Projection, out *
 		return
 	}
 	own := p.ownSlots()
-	names := map[string]bool{}
 	counting, distinct := len(out.aggs) > 0, out.distinct && len(out.aggs) == 0
 	if len(out.aggs) > 0 {
 		distinct = true
@@ -508,7 +507,8 @@ func (c *compiler) inform(p *pattern, optional bool, proj *ast.Projection, out *
 	for _, a := range out.aggs {
 		switch {
 		case a.star:
-		case a.name == "count" && !a.distinct && !optional && a.variable != nil && own[out.before.slots[a.variable.Name]] && isEntity(out.before.kinds[a.variable.Name]):
+		case a.name == "count" && !a.distinct && !optional && a.variable != nil && own[out.before.slots[a.variable.Name]] &&
+			(isEntity(out.before.kinds[a.variable.Name]) || out.before.kinds[a.variable.Name] == pathVar):
 			counted[a.call] = true
 		default:
 			counting = false
@@ -521,20 +521,11 @@ func (c *compiler) inform(p *pattern, optional bool, proj *ast.Projection, out *
 		for _, a := range out.aggs {
 			a.star = true
 		}
+	} else {
+		counted = nil
 	}
-	var read func(e ast.Expr)
-	read = func(e ast.Expr) {
-		if call, ok := e.(*ast.Call); ok && counting && counted[call] {
-			return
-		}
-		switch e.(type) {
-		case nil:
-		case *ast.Call, *ast.Binary, *ast.Property, *ast.Unary, *ast.Comparison, *ast.Map, *ast.List:
-			ast.Children(e, read)
-		default:
-			freeVariables(e, names)
-		}
-	}
+	p.reads = nil
+	read := func(e ast.Expr) { p.reads = append(p.reads, readsOf(e, out.before.slots, counted)...) }
 	for _, i := range proj.Items {
 		read(i.Expr)
 	}
@@ -543,10 +534,8 @@ func (c *compiler) inform(p *pattern, optional bool, proj *ast.Projection, out *
 	}
 	read(proj.Where)
 	p.needed = map[int]bool{}
-	for n := range names {
-		if slot, ok := out.before.slots[n]; ok {
-			p.needed[slot] = true
-		}
+	for _, x := range p.reads {
+		p.needed[x.slot] = true
 	}
 	p.distinct, p.counting = distinct, counting
 	p.weighable = len(out.aggs) > 0 && !distinct && !c.serial &&

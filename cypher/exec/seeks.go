@@ -97,6 +97,7 @@ func (c *compiler) conjuncts(p *pattern, e ast.Expr) {
 	pr.notes = slices.Clone(p.noted)
 	_, pr.labels = e.(*ast.LabelPredicate)
 	pr.searches = ast.Any(e, searches)
+	pr.reads = readsOf(e, c.scope.slots, nil)
 	pr.differs, pr.alternatives = differs(e), c.alternatives(p, e)
 	p.preds = append(p.preds, pr)
 }

@@ -11,7 +11,12 @@ type Pattern struct {
 	Nodes   int
 	Rels    []Rel
 	Unequal [][2]int // nodes that must differ
+	Chains  []Chain
 }
+
+// Chain says that a relationship stands for Min to Max in a row, at least one. In terms, the nodes and relationships
+// that this adds are numbered after those of the pattern.
+type Chain struct{ Rel, Min, Max int }
 
 // Rel is a relationship of a Pattern.
 type Rel struct {
@@ -31,6 +36,17 @@ type Vertex struct {
 	Nodes    []int // of the pattern, whose conditions all apply
 	Loops    []Edge
 	Branches []Branch
+}
+
+// Split returns the branch that leads to a node of the pattern, and the vertex without it. The branch is nil if the
+// node is not below the vertex.
+func (v *Vertex) Split(node int) (rest *Vertex, towards *Branch) {
+	for i, b := range v.Branches {
+		if _, further := b.Child.Split(node); further != nil || slices.Contains(b.Child.Nodes, node) {
+			return &Vertex{v.Nodes, v.Loops, slices.Delete(slices.Clone(v.Branches), i, i+1)}, &b
+		}
+	}
+	return v, nil
 }
 
 // Branch leads to a child by one edge, or several in parallel.
@@ -58,6 +74,9 @@ func (p Pattern) Terms(root int) []Term {
 	if len(p.Rels) > RelsMax || len(p.Unequal) > unequalMax {
 		return nil
 	}
+	if len(p.Chains) > 0 {
+		return p.unrolled(root)
+	}
 	start := folding{factor: 1, class: make([]int, p.Nodes)}
 	for i := range start.class {
 		start.class[i] = i
@@ -82,6 +101,24 @@ func (p Pattern) Terms(root int) []Term {
 		visited := make([]bool, p.Nodes)
 		terms[i] = Term{f.factor, f.tree(f.class[root], -1, visited)}
 		if terms[i].Root == nil || slices.Contains(visited, false) {
+			return nil
+		}
+	}
+	return terms
+}
+
+// unrolled returns the terms for each length of the first chain, the longest first.
+func (p Pattern) unrolled(root int) (terms []Term) {
+	chain := p.Chains[0]
+	for length := chain.Max; length >= chain.Min; length-- {
+		q := Pattern{p.Nodes, slices.Clone(p.Rels), p.Unequal, p.Chains[1:]}
+		for range length - 1 {
+			last := q.Rels[chain.Rel]
+			q.Rels[chain.Rel].To, last.From = q.Nodes, q.Nodes
+			q.Rels, q.Nodes = append(q.Rels, last), q.Nodes+1
+		}
+		part := q.Terms(root)
+		if terms = append(terms, part...); part == nil || len(terms) > termsMax {
 			return nil
 		}
 	}
@@ -114,8 +151,8 @@ func (f folding) impossible() bool {
 	return slices.ContainsFunc(f.edges, func(e Edge) bool { return e.NoLoop && f.class[e.From] == f.class[e.To] })
 }
 
-// extensions adds the i-th relationship in each way: on its own, or coinciding with an edge. Two coincide in one of
-// three ways that exclude each other: on a self-loop, or on another relationship in the same or the opposite sense.
+// extensions adds the i-th relationship in each way: on its own, or coinciding with an edge. Two coincide in the
+// same or the opposite sense; on a self-loop these are the same, so only one of them may count it.
 // Joining k others multiplies by -k, which gives the Möbius function of the partition lattice.
 func (f folding) extensions(i int, rel Rel) []folding {
 	out := []folding{f.times(1)}
@@ -130,14 +167,12 @@ func (f folding) extensions(i int, rel Rel) []folding {
 			g.edges[at] = Edge{Rel{e.From, e.To, direction, types}, append(slices.Clone(e.Rels), i), noLoop}
 			return g
 		}
-		if !e.NoLoop {
-			out = append(out, join(rel, graph.Both, false).identify(e.From, e.To))
-		}
+		loops := !e.NoLoop
 		for _, r := range []Rel{rel, rel.reversed()} {
 			if e.Direction == graph.Both {
-				out = append(out, join(r, r.Direction, true))
+				out, loops = append(out, join(r, r.Direction, !loops)), false
 			} else if r.Direction != e.Direction.Reverse() {
-				out = append(out, join(r, e.Direction, true))
+				out, loops = append(out, join(r, e.Direction, !loops)), false
 			}
 		}
 	}

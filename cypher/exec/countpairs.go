@@ -1,0 +1,181 @@
+package exec
+
+import (
+	"slices"
+
+	"graticule/cypher/internal/pathcount"
+	"graticule/graph"
+)
+
+// When two nodes of a counted pattern are read, the root and the far node, only the spine between them is walked, and
+// without making rows. What hangs off the spine is counted, and the matches are summed for each pair of classes.
+
+// pairBytesPerNode is the most memory that a pairCounter takes for a far node.
+const pairBytesPerNode = 48
+
+// pairCounter sums the matches of some roots by the class of the far node.
+type pairCounter struct {
+	r       *run
+	classes *classifier
+	places  countCache // of each far node in sums
+
+	sums    []classSum
+	touched []int64 // places
+	fresh   []int64
+	factor  int64 // of the current term
+	bound   int64 // of all sums, here and in the aggregates
+}
+
+type classSum struct {
+	node    graph.NodeID
+	matches int64
+	touched bool
+}
+
+// pairs is the step CountPaths with a far node.
+func (c *countPlan) pairs(r *run, next push) take {
+	root, far := c.p.nodes[c.root].slot, c.p.nodes[c.far].slot
+	p := &pairCounter{r: r, classes: newClassifier(r, c.reads, far)}
+	p.places = countCache{r: r, holder: r.holder, compute: p.place, required: true}
+	var spines []*spineWalker
+	for _, t := range c.terms {
+		spines = append(spines, c.walker(r, t.Root, p))
+	}
+	groups := rootGroups{classes: newClassifier(r, c.reads, root)}
+	var ones []int64
+	return func(ch *chunk) error {
+		return groups.each(ch.lane(root).nodes, func(nodes []graph.NodeID) error {
+			for len(ones) < len(nodes) {
+				ones = append(ones, 1)
+			}
+			for t, spine := range spines {
+				p.factor = c.terms[t].Factor
+				if err := spine.walk(ch.f, nodes, ones[:len(nodes)]); err != nil {
+					return err
+				}
+			}
+			ch.f[root] = graph.NodeRef(nodes[0])
+			return p.flush(ch.f, far, next)
+		})
+	}
+}
+
+// place gives nodes that have none a place in sums. A representative comes no later than the others of its class.
+func (p *pairCounter) place(_ frame, nodes []graph.NodeID) ([]int64, error) {
+	classes, err := p.classes.representatives(nodes)
+	if err != nil {
+		return nil, err
+	}
+	before := len(p.sums)
+	p.fresh = p.fresh[:0]
+	for _, class := range classes {
+		page := p.places.page(class)
+		if page == nil {
+			return nil, p.places.refusal
+		}
+		if page[class%countPageSize] == 0 {
+			page[class%countPageSize], p.sums = ^int64(len(p.sums)), append(p.sums, classSum{node: class})
+		}
+		p.fresh = append(p.fresh, ^page[class%countPageSize])
+	}
+	return p.fresh, p.places.hold(int64(len(p.sums)-before) * (pairBytesPerNode - 8))
+}
+
+func (p *pairCounter) add(f frame, nodes []graph.NodeID, ways []int64) error {
+	places, err := p.places.lookUp(f, nodes)
+	total, sums, factor := int64(0), p.sums, p.factor
+	for i, at := range places {
+		s := &sums[at]
+		if !s.touched {
+			s.touched, p.touched = true, append(p.touched, at)
+		}
+		s.matches += factor * ways[i]
+		total = addCounts(total, ways[i])
+	}
+	if p.bound = addCounts(p.bound, multiplyCounts(total, max(factor, -factor))); p.bound == tooMany {
+		return tooManyMatches()
+	}
+	return err
+}
+
+// flush makes a row for each class that has matches, and resets the sums.
+func (p *pairCounter) flush(f frame, slot int, next push) (err error) {
+	for _, at := range p.touched {
+		s := p.sums[at]
+		if p.sums[at] = (classSum{node: s.node}); err == nil {
+			f[slot] = graph.NodeRef(s.node)
+			err = p.r.times(s.matches, f, next)
+		}
+	}
+	p.touched = p.touched[:0]
+	return err
+}
+
+// spineWalker is one vertex of the spine.
+type spineWalker struct {
+	aside  *vertexCounter // its conditions and other branches; nil if it has none
+	onward *branchCounter // nil at the far node
+	next   func(f frame, nodes []graph.NodeID, ways []int64) error
+
+	live           []graph.NodeID
+	ways, nextWays []int64
+}
+
+func (c *countPlan) walker(r *run, v *pathcount.Vertex, p *pairCounter) *spineWalker {
+	aside, onward := v.Split(c.far)
+	w := &spineWalker{next: p.add}
+	if counter := c.counter(r, aside); len(counter.filters)+len(counter.branches) > 0 {
+		w.aside = counter
+	}
+	if onward != nil {
+		w.onward, w.next = c.branch(r, onward.Edges...), c.walker(r, onward.Child, p).walk
+	}
+	return w
+}
+
+// walk goes on from nodes, each of which was reached in so many ways.
+func (w *spineWalker) walk(f frame, nodes []graph.NodeID, ways []int64) error {
+	if w.aside != nil {
+		counts, err := w.aside.lookUp(f, nodes)
+		if err != nil {
+			return err
+		}
+		w.live, w.ways = w.live[:0], w.ways[:0]
+		for i, n := range counts {
+			if n > 0 {
+				w.live, w.ways = append(w.live, nodes[i]), append(w.ways, multiplyCounts(ways[i], n))
+			}
+		}
+		nodes, ways = w.live, w.ways
+	}
+	b := w.onward
+	switch {
+	case b == nil:
+		return w.next(f, nodes, ways)
+	case b.impossible():
+		return nil
+	case len(b.edges) == 1:
+		return b.edges[0].each(f, nodes, func(first int, a *graph.Adjacency) error {
+			w.nextWays = slices.Grow(w.nextWays[:0], len(a.Neighbour))[:len(a.Neighbour)]
+			for i, end := range a.Offset[1:] {
+				n, reached := ways[first+i], w.nextWays[a.Offset[i]:end]
+				for k := range reached {
+					reached[k] = n
+				}
+			}
+			return w.next(f, a.Neighbour, w.nextWays)
+		})
+	}
+	for i := range nodes {
+		if err := b.intersect(f, nodes[i:i+1]); err != nil {
+			return err
+		}
+		for k := range b.shared {
+			b.ways[k] = multiplyCounts(b.ways[k], ways[i])
+		}
+		if err := w.next(f, b.shared, b.ways); err != nil {
+			return err
+		}
+	}
+	return nil
+}
