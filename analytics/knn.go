@@ -189,9 +189,12 @@ func (d *descent) iterate(round uint64) int64 {
 					join(a, b)
 				}
 			}
-			for i := range min(d.RandomJoins, n) {
-				d.job.tick(i)
-				join(u, Node(r.below(n)))
+		}
+		// Each random join shifts the whole range by one distance: random for every node, and sequential in memory.
+		for i := range min(d.RandomJoins, n) {
+			d.job.tick(i)
+			for u, shift := lo, r.below(n); u < hi; u++ {
+				join(Node(u), Node((u+shift)%n))
 			}
 		}
 		replaced.Add(updates)

@@ -23,13 +23,21 @@ func dot[T Float](a, b []T) float64 {
 // Cosine returns the cosine of the angle between two vectors of one length; NaN if one is zero.
 func Cosine[T Float](a, b []T) float64 { return dot(a, b) / math.Sqrt(dot(a, a)*dot(b, b)) }
 
-// Cosines returns Cosine for pairs of the given vectors, whose norms it computes once.
+// Cosines returns Cosine for pairs of vectors of one length. It copies them into one array, each behind its squared
+// norm, so that a random vector costs one cache miss instead of three.
 func Cosines[T Float](vectors [][]T) func(u, v Node) float64 {
-	squares := make([]float64, len(vectors))
-	for u, a := range vectors {
-		squares[u] = dot(a, a)
+	width := 1
+	if len(vectors) > 0 {
+		width += len(vectors[0])
 	}
-	return func(u, v Node) float64 { return dot(vectors[u], vectors[v]) / math.Sqrt(squares[u]*squares[v]) }
+	rows := make([]T, 0, width*len(vectors))
+	for _, a := range vectors {
+		rows = append(append(rows, T(dot(a, a))), a...)
+	}
+	return func(u, v Node) float64 {
+		a, b := rows[int(u)*width:][:width], rows[int(v)*width:][:width]
+		return dot(a[1:], b[1:]) / math.Sqrt(float64(a[0])*float64(b[0]))
+	}
 }
 
 // Distance returns the Euclidean distance between two vectors of one length.

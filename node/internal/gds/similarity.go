@@ -145,11 +145,13 @@ func measureOf(in *input, name, metric string) (m measure, used string, err erro
 			m, used = setMeasure(c, metric)
 		}
 	case projection.Lists[float32]:
-		m, used = vectorMeasure(c, metric)
-		err = checkVectors(in, name, c)
+		if err = cmp.Or(checkVectors(in, name, c), in.job.Reserve(c.Bytes())); err == nil {
+			m, used = vectorMeasure(c, metric)
+		}
 	case projection.Lists[float64]:
-		m, used = vectorMeasure(c, metric)
-		err = checkVectors(in, name, c)
+		if err = cmp.Or(checkVectors(in, name, c), in.job.Reserve(c.Bytes())); err == nil {
+			m, used = vectorMeasure(c, metric)
+		}
 	}
 	if err == nil && metric != "" && metric != used {
 		err = invalid("Similarity metric `%s` is not supported for property `%s` of type %s.", metric, name, column.Type())
