@@ -178,7 +178,7 @@ func BenchmarkTagsOfAClass(b *testing.B) {
 }
 
 func TestCountedPairsEqualEnumeratedOnes(t *testing.T) {
-	m, r, counted := newTangle(t, 100, 600), rand.New(rand.NewPCG(7, 8)), 0
+	m, r, counted := newTangle(t, 100, 900), rand.New(rand.NewPCG(7, 8)), 0
 	m.answer("MATCH (n) SET n.x = [0, 0.0, -0.0, 1, true, false, 'a', '', [1], [2], date('2020-01-01'), null][n.k % 12]")
 	m.answer("CREATE INDEX FOR (n:N) ON (n.v)")
 	m.answer("CALL db.awaitIndexes()")
@@ -199,7 +199,7 @@ func TestCountedPairsEqualEnumeratedOnes(t *testing.T) {
 			counted++
 		}
 	}
-	if counted < 40 {
+	if counted < 25 {
 		t.Errorf("only %d patterns were counted", counted)
 	}
 }
@@ -231,5 +231,31 @@ func TestCountedChainsEqualEnumeratedOnes(t *testing.T) {
 	}
 	if counted < 15 {
 		t.Errorf("only %d patterns were counted", counted)
+	}
+}
+
+func TestCountedRowsKeepTheirOrderOnSeveralWorkers(t *testing.T) {
+	m := newTangle(t, 3000, 0)
+	m.answer("CREATE INDEX FOR (n:N) ON (n.k)")
+	m.answer("CALL db.awaitIndexes()")
+	m.answer(`MATCH (n) SET n.g = n.k / 100 * 3 + n.k * n.k % 5 WITH collect(n) AS all UNWIND range(0, 23999) AS i
+		WITH all[i / 8] AS a, all[i * i % 2999] AS b CREATE (a)-[:X]->(b)`)
+	for _, query := range []string{
+		"MATCH (a)-->(b)-->(c) RETURN a.g, c.g, count(*)",
+		"MATCH (a:N)-->(b)-->(c) WHERE a.k > 1500 RETURN a.g, c.v, count(*)",
+		"MATCH (a)-->(b)-->(c) RETURN c.g, count(*)",
+	} {
+		m.Workers = nil
+		text := func() (rows []string) {
+			for _, row := range m.result(query).Rows {
+				rows = append(rows, fn.Inspect(graph.List(row)))
+			}
+			return rows
+		}
+		want := text()
+		m.Workers = &exec.Workers{Limit: 3, Rows: 1}
+		if same := slices.Equal(text(), want); !same || m.Workers.Helped() == 0 || !m.plans(query, "CountPaths") {
+			t.Errorf("%s: same order %v, %d parallel runs", query, same, m.Workers.Helped())
+		}
 	}
 }

@@ -31,6 +31,9 @@ type lane struct {
 // chunkRows is about how many rows a chunk has.
 const chunkRows = 1024
 
+// firstChunkRows is the size of the first chunk of a node scan, which doubles up to chunkRows.
+const firstChunkRows = scanBatch / 4
+
 // lane gives the lane of a slot, nil when the slot is the same in all rows.
 func (c *chunk) lane(slot int) *lane {
 	for i := range c.lanes {
@@ -162,7 +165,11 @@ func (r *run) eachChunk(c graph.NodeCursor, slot int, f frame, next take) error 
 	defer c.Close()
 	b := buffers()
 	defer giveBack(b)
-	for size := scanBatch / 4; ; size = min(2*size, chunkRows) {
+	size := firstChunkRows
+	if _, shared := c.(nodePieces); shared { // which sizes its pieces itself
+		size = chunkRows
+	}
+	for ; ; size = min(2*size, chunkRows) {
 		if cap(b.nodes) < size {
 			b.nodes = make([]graph.NodeID, size)
 		}

@@ -51,13 +51,15 @@ func readsOf(e ast.Expr, slots map[string]int, skip map[*ast.Call]bool) (reads [
 	return reads
 }
 
-// Bounds on what a classifier remembers. Past them a node is a class of its own, which is always correct.
 const (
-	classesMax   = 4096
+	// classTextMax is the longest string that is compared. A node with a longer one is a class of its own.
 	classTextMax = 128
+	// classBytes is about what a classifier keeps for one value of one property.
+	classBytes = 96
 )
 
-// classifier finds for each node a representative of its class.
+// classifier finds for each node a representative of its class. Which nodes share one does not depend on their
+// order, so several workers make the same rows as one.
 type classifier struct {
 	r     *run
 	keys  []graph.KeyID
@@ -90,15 +92,15 @@ func newClassifier(r *run, reads []variableRead, slot int) *classifier {
 	return c
 }
 
-// representatives returns one for each of the nodes, of which there is at least one. It is valid until the next call.
+// representatives returns one for each of the nodes. It is valid until the next call.
 func (c *classifier) representatives(nodes []graph.NodeID) ([]graph.NodeID, error) {
-	if c.apart = c.apart || len(c.classes) > classesMax; c.apart {
+	if c.apart {
 		return nodes, nil
 	}
 	c.out = append(c.out[:0], make([]graph.NodeID, len(nodes))...)
 	if len(c.keys) == 0 {
-		for i := range c.out {
-			c.out[i] = nodes[0]
+		for i, id := range nodes {
+			c.out[i] = c.class(classKey{}, id)
 		}
 	}
 	for step, key := range c.keys {
@@ -107,15 +109,18 @@ func (c *classifier) representatives(nodes []graph.NodeID) ([]graph.NodeID, erro
 		}
 		for i, id := range nodes {
 			kind, bits := c.identity(c.column.At(i), id)
-			k := classKey{c.out[i], bits, uint32(step), uint32(kind)}
-			class, known := c.classes[k]
-			if !known {
-				class, c.classes[k] = id, id
-			}
-			c.out[i] = class
+			c.out[i] = c.class(classKey{c.out[i], bits, uint32(step), uint32(kind)}, id)
 		}
 	}
 	return c.out, nil
+}
+
+func (c *classifier) class(k classKey, member graph.NodeID) graph.NodeID {
+	class, known := c.classes[k]
+	if !known {
+		class, c.classes[k] = member, member
+	}
+	return class
 }
 
 // variety returns the classes of a sample as a share of its size; 1 if that is not known.
@@ -169,6 +174,8 @@ func (g *rootGroups) firstOfClass(nodes []graph.NodeID) ([]int, error) {
 	if clear(g.first); g.first == nil {
 		g.first = map[graph.NodeID]int{}
 	}
+	clear(g.classes.classes)
+	clear(g.classes.texts)
 	classes, err := g.classes.representatives(nodes)
 	for i, class := range classes {
 		if at, known := g.first[class]; known {

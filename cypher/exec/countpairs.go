@@ -10,8 +10,14 @@ import (
 // When two nodes of a counted pattern are read, the root and the far node, only the spine between them is walked, and
 // without making rows. What hangs off the spine is counted, and the matches are summed for each pair of classes.
 
-// pairBytesPerNode is the most memory that a pairCounter takes for a far node.
-const pairBytesPerNode = 48
+// sumBytes is what a pairCounter keeps for each class.
+const sumBytes = 40
+
+// pairsFit tells whether an operator's share of memory suffices even if all far nodes differ.
+func (c *countPlan) pairsFit(pl *planner) bool {
+	keys := len(newClassifier(pl.r, c.reads, c.p.nodes[c.far].slot).keys)
+	return float64(8+sumBytes+classBytes*keys)*pl.stats.Nodes("") <= float64(pl.r.account.share())
+}
 
 // pairCounter sums the matches of some roots by the class of the far node.
 type pairCounter struct {
@@ -62,11 +68,11 @@ func (c *countPlan) pairs(r *run, next push) take {
 
 // place gives nodes that have none a place in sums. A representative comes no later than the others of its class.
 func (p *pairCounter) place(_ frame, nodes []graph.NodeID) ([]int64, error) {
+	before := p.bytes()
 	classes, err := p.classes.representatives(nodes)
 	if err != nil {
 		return nil, err
 	}
-	before := len(p.sums)
 	p.fresh = p.fresh[:0]
 	for _, class := range classes {
 		page := p.places.page(class)
@@ -78,7 +84,11 @@ func (p *pairCounter) place(_ frame, nodes []graph.NodeID) ([]int64, error) {
 		}
 		p.fresh = append(p.fresh, ^page[class%countPageSize])
 	}
-	return p.fresh, p.places.hold(int64(len(p.sums)-before) * (pairBytesPerNode - 8))
+	return p.fresh, p.places.hold(p.bytes() - before)
+}
+
+func (p *pairCounter) bytes() int64 {
+	return int64(sumBytes*len(p.sums) + classBytes*len(p.classes.classes))
 }
 
 func (p *pairCounter) add(f frame, nodes []graph.NodeID, ways []int64) error {

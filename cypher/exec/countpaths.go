@@ -44,6 +44,7 @@ func (c *countPlan) chunks(r *run, next push) take {
 		terms = append(terms, c.counter(r, t.Root))
 	}
 	var counts []int64
+	var matched []graph.NodeID
 	var bound int64 // of all sums, here and in the aggregates
 	return func(ch *chunk) error {
 		nodes := ch.lane(slot).nodes
@@ -62,7 +63,15 @@ func (c *countPlan) chunks(r *run, next push) take {
 		if bound == tooMany {
 			return tooManyMatches()
 		}
-		firsts, err := groups.firstOfClass(nodes)
+		kept := 0 // a class takes the place of its first node that has matches
+		matched = matched[:0]
+		for i, n := range counts {
+			if n != 0 {
+				matched, counts[kept] = append(matched, nodes[i]), n
+				kept++
+			}
+		}
+		firsts, err := groups.firstOfClass(matched)
 		if err != nil {
 			return err
 		}
@@ -71,11 +80,12 @@ func (c *countPlan) chunks(r *run, next push) take {
 				counts[first], counts[i] = counts[first]+counts[i], 0
 			}
 		}
-		for i, n := range counts {
-			if n == 0 {
-				continue
-			}
-			if err := r.times(n, ch.row(i), next); err != nil {
+		if len(groups.first) > chunkRows/2 { // too many classes to gain from them
+			groups.classes.apart = true
+		}
+		for i, id := range matched {
+			ch.f[slot] = graph.NodeRef(id)
+			if err := r.times(counts[i], ch.f, next); err != nil {
 				return err
 			}
 		}

@@ -125,7 +125,7 @@ func (pl *planner) countPaths(limit float64) (ops []op) {
 			read = append(read, i)
 		}
 	}
-	if len(read) > 2 || len(read) == 2 && pairBytesPerNode*pl.stats.Nodes("") > float64(pl.r.account.share()) {
+	if len(read) > 2 {
 		return nil
 	}
 	for i, root := range pl.p.nodes {
@@ -148,6 +148,9 @@ func (pl *planner) countPaths(limit float64) (ops []op) {
 			cost += c.spineCost(pl, t.Root, access.Rows)
 		}
 		if cost < limit && c.far != c.root {
+			if !c.pairsFit(pl) {
+				continue
+			}
 			cost += countRowCost * c.pairRows(pl, access.Rows)
 		}
 		if cost < limit {

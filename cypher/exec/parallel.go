@@ -345,8 +345,10 @@ type nodePieces struct{ *morsels }
 func (p nodePieces) Next(buf []graph.NodeID) (int, error) {
 	p.scan.mu.Lock()
 	defer p.scan.mu.Unlock()
+	// The pieces are the chunks of one worker, since the order of rows may depend on where chunks end.
+	size := min(len(buf), firstChunkRows<<min(p.scan.piece, 16))
 	p.begins()
-	return p.scan.nodes.Next(buf)
+	return p.scan.nodes.Next(buf[:size])
 }
 
 // Close leaves the scan to the others.
