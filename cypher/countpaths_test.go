@@ -259,3 +259,20 @@ func TestCountedRowsKeepTheirOrderOnSeveralWorkers(t *testing.T) {
 		}
 	}
 }
+
+func TestCountedPathsWhereTypesImplyLabels(t *testing.T) {
+	m := newTangle(t, 300, 2400)
+	for _, change := range []string{
+		"CREATE (:Other)-[:Z]->(:Other)", "MATCH (n {k: 290}) CREATE (n)-[:X]->(:Other)",
+		"MATCH (n {k: 280}) CREATE (n)<-[:Y]-(:Other)",
+	} {
+		m.answer(change)
+		for _, rel := range []string{"-[:X]->", "<-[:Y]-", "-[:X]-", "-[:Y]-", "-[:X|Y]->", "-->"} {
+			match := "MATCH (:N)" + rel + "(b)" + rel + "(:N) "
+			query := match + "RETURN b.v, count(*)"
+			if m.same(query, match+"WITH * RETURN b.v, count(*)"); !m.plans(query, "CountPaths") {
+				t.Errorf("%s was enumerated", query)
+			}
+		}
+	}
+}

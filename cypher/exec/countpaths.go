@@ -159,7 +159,7 @@ func (c *countPlan) counter(r *run, v *pathcount.Vertex) *vertexCounter {
 	for _, b := range v.Branches {
 		branch := c.branch(r, b.Edges...)
 		if !c.byDegree(r, b) {
-			branch.child = c.counter(r, b.Child)
+			branch.child, branch.label = c.counter(r, b.Child), c.onlyLabel(r, b)
 		}
 		out.branches = append(out.branches, branch)
 	}
@@ -280,6 +280,7 @@ type branchCounter struct {
 	edges []*edgeReader
 	loop  bool
 	child *vertexCounter // nil if each relationship is one match
+	label *leafLabel     // nil unless the child may turn out to be needless
 
 	shared, next []graph.NodeID
 	ways         []int64
@@ -291,6 +292,15 @@ func (b *branchCounter) impossible() bool {
 
 // count sets out, which is zero, to the count at each node.
 func (b *branchCounter) count(f frame, nodes []graph.NodeID, out []int64) error {
+	if b.label != nil && b.label.due < 0 {
+		implied, err := b.edges[0].alwaysReaches(b.label.id)
+		if err != nil {
+			return err
+		}
+		if b.label = nil; implied {
+			b.child = nil
+		}
+	}
 	switch e := b.edges[0]; {
 	case len(nodes) == 0 || b.impossible():
 		return nil
@@ -303,6 +313,9 @@ func (b *branchCounter) count(f frame, nodes []graph.NodeID, out []int64) error 
 		return e.addLoops(f, nodes, -1, out)
 	case len(b.edges) == 1:
 		return e.each(f, nodes, func(first int, a *graph.Adjacency) error {
+			if b.label != nil {
+				b.label.due -= int64(len(a.Neighbour))
+			}
 			counts, err := b.child.lookUp(f, a.Neighbour)
 			for i := 0; err == nil && i < len(a.Offset)-1; i++ {
 				sum := out[first+i]

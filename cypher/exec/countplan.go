@@ -235,6 +235,9 @@ func (c *countPlan) cost(pl *planner, v *pathcount.Vertex, nodes float64) float6
 			continue
 		}
 		rels := nodes * c.degree(pl, v, b.Edges[0])
+		if c.onlyLabel(pl.r, b) != nil { // likely implied
+			rels = min(rels, pl.stats.Nodes(""))
+		}
 		cost += countRelCost*rels*float64(len(b.Edges)) + c.cost(pl, b.Child, min(rels, pl.stats.Nodes("")))
 	}
 	return cost
@@ -242,8 +245,12 @@ func (c *countPlan) cost(pl *planner, v *pathcount.Vertex, nodes float64) float6
 
 // byDegree tells whether every relationship of a branch is one match.
 func (c *countPlan) byDegree(r *run, b pathcount.Branch) bool {
-	return len(b.Edges) == 1 && len(b.Child.Loops)+len(b.Child.Branches) == 0 &&
-		len(c.relSieves(b.Edges[0]))+len(c.nodeSieves(r, b.Child)) == 0
+	return c.plainLeaf(b) && len(c.nodeSieves(r, b.Child)) == 0
+}
+
+// plainLeaf tells whether a branch is one edge without conditions, with nothing below its node.
+func (c *countPlan) plainLeaf(b pathcount.Branch) bool {
+	return len(b.Edges) == 1 && len(b.Child.Loops)+len(b.Child.Branches)+len(c.relSieves(b.Edges[0])) == 0
 }
 
 // slotSieve is a condition on the entity in a slot.
