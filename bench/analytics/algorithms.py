@@ -20,6 +20,7 @@ CASES = [
     ("dfs.stream", "d", "sourceNode: $source"),
     ("allShortestPaths.dijkstra.stream", "d", "sourceNode: $source"),
     ("shortestPath.dijkstra.stream", "d", PAIR),
+    ("shortestPath.astar.stream", "d", PAIR + ", latitudeProperty: 'place', longitudeProperty: 'place'"),
     ("shortestPath.yens.stream", "d", PAIR + ", k: 3"),
     ("fastRP.stats", "u", "embeddingDimension: 64"),
     ("knn.stats", "u", "nodeProperties: 'embedding'"),
@@ -91,6 +92,8 @@ def main() -> None:
     compare("graph.project", project, before="CALL gds.graph.drop('g', false)")
     print("bytes per relationship:", servers[0].run("CALL gds.graph.list('g') YIELD sizeInBytes")[0][0] / count)
     for server in servers:
+        # Coordinates for A*, so close together that the estimate is nearly always below one hop.
+        server.run("CALL gds.pageRank.mutate('g', {dampingFactor: 0.9999, maxIterations: 2, mutateProperty: 'place'})")
         server.run(
             "CALL gds.graph.relationships.toUndirected('g', {relationshipType: 'd', mutateRelationshipType: 'u'})"
         )
