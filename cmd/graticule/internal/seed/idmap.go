@@ -29,6 +29,12 @@ type IDMap struct {
 	file    *os.File
 	buckets uint64 // a power of two
 	bucket  [bucketSize]byte
+	recent  [4096]idSlot // found in the file: the relationships of a node mostly come together
+}
+
+type idSlot struct {
+	key   fingerprint
+	value uint64
 }
 
 func newIDMap(file string, limit int) *IDMap {
@@ -48,8 +54,12 @@ func (m *IDMap) Get(key string) (id graph.NodeID, ok bool, err error) {
 	if id, ok = m.resident[f]; ok || m.file == nil {
 		return id, ok, nil
 	}
-	_, value, err := m.find(f)
-	return graph.NodeID(value - 1), value != 0, err
+	r := &m.recent[f[1]%uint64(len(m.recent))]
+	if r.key != f || r.value == 0 {
+		r.key = f
+		_, r.value, err = m.find(f)
+	}
+	return graph.NodeID(r.value - 1), r.value != 0, err
 }
 
 // Add adds a key that is not there yet.
