@@ -80,6 +80,10 @@ func (tx *Tx) NodeColumn(ids []graph.NodeID, key graph.KeyID, out *graph.Column)
 		for len(ids) > 0 && ids[0]/paged.SpanSize == number {
 			if c == "" || span.Changed(uint64(ids[0])) {
 				out.Append(tx.value(tx.state.nodes.encoded(uint64(ids[0]), key)))
+			} else if out.Boxed || out.Mixed {
+				out.Append(tx.columnValue(c, ids[0], key))
+			} else if kind, word := c.at(ids[0]); kind == out.Kind && len(ids) > 1 && ids[1]/paged.SpanSize != number {
+				out.Bits = append(out.Bits, word) // ids at random
 			} else if n := c.appendBits(span, ids, out); n > 0 {
 				ids = ids[n:]
 				continue
@@ -108,9 +112,6 @@ func (tx *Tx) columnIfWorthwhile(span *paged.Span, key graph.KeyID, ids []graph.
 // appendBits appends values for as long as they are in the span and of the one kind that out has, and returns their
 // number. out.Bits has room for all ids.
 func (c column) appendBits(span *paged.Span, ids []graph.NodeID, out *graph.Column) int {
-	if out.Boxed || out.Mixed {
-		return 0
-	}
 	bits := out.Bits[len(out.Bits):][:len(ids)]
 	n, number, want, clean := 0, ids[0]/paged.SpanSize, out.Kind, span.Clean()
 	for ; n < len(ids); n++ {

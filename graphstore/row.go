@@ -180,8 +180,11 @@ func decodeFloat(s string) graph.Value {
 func decodeList(s string) graph.Value {
 	n, at := paged.Uvarint(s, 1)
 	values, i := make([]graph.Value, n), 0
-	for ; i < len(values) && graph.Kind(s[at]) == graph.KindFloat; i, at = i+1, at+floatSize {
-		values[i] = decodeFloat(s[at:])
+	for rest := paged.Bytes(s[at:]); i < len(values) && len(rest) >= floatSize; i, at = i+1, at+floatSize {
+		if graph.Kind(rest[0]) != graph.KindFloat {
+			break
+		}
+		values[i], rest = graph.Float(math.Float64frombits(binary.BigEndian.Uint64(rest[1:]))), rest[floatSize:]
 	}
 	for ; i < len(values) && graph.Kind(s[at]) == graph.KindInt; i++ {
 		n, at = paged.Uvarint(s, at+1)
@@ -217,7 +220,13 @@ func (tx *Tx) value(s string) graph.Value {
 		return graph.Null
 	}
 	switch graph.Kind(s[0]) {
-	case graph.KindString, graph.KindBytes:
+	case graph.KindInt:
+		u, _ := paged.Uvarint(s, 1)
+		return zigzag(u)
+	case graph.KindString:
+		_, at := paged.Uvarint(s, 1)
+		return graph.String(tx.unpinned(s[at:]))
+	case graph.KindBytes:
 		s = tx.unpinned(s)
 	case graph.KindList, graph.KindVector:
 		if len(s) >= rememberedMin {

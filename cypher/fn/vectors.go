@@ -2,6 +2,8 @@ package fn
 
 import (
 	"math"
+	"slices"
+	"sync"
 
 	"graticule/graph"
 )
@@ -14,21 +16,14 @@ func vectors() []Function {
 				if args[0].IsNull() || args[1].IsNull() {
 					return graph.Null, nil
 				}
-				var vs [2][]float64
+				vs := operands.Get().(*[2][]float64)
+				defer operands.Put(vs)
 				for i, arg := range args {
 					list, ok := elements(arg)
 					if !ok {
 						return graph.Null, TypeError("Invalid input for '%s()': Expected argument %c to be a LIST<INTEGER | FLOAT>.", name, 'a'+rune(i))
 					}
-					vs[i] = make([]float64, len(list))
-					for j := range list {
-						if !list[j].IsNumber() {
-							vs[i] = nil
-							break
-						}
-						vs[i][j] = float64(float32(list[j].Number()))
-					}
-					if !valid(vs[i]) {
+					if vs[i] = singlePrecision(vs[i], list); !valid(vs[i]) {
 						return graph.Null, argumentError("InvalidArgumentValue", "Invalid input for '%s()': Argument %c is not a valid vector for this similarity function.", name, 'a'+rune(i))
 					}
 				}
@@ -55,6 +50,20 @@ func vectors() []Function {
 			return 1 / (1 + d)
 		}, func(v []float64) bool { return len(v) > 0 && dot(v, v) <= math.MaxFloat32 }),
 	}
+}
+
+var operands = sync.Pool{New: func() any { return new([2][]float64) }}
+
+// singlePrecision rounds a list of numbers into buf. It returns nil for any other list.
+func singlePrecision(buf []float64, list []graph.Value) []float64 {
+	buf = slices.Grow(buf[:0], len(list))[:len(list)]
+	for i, e := range list {
+		if !e.IsNumber() {
+			return nil
+		}
+		buf[i] = float64(float32(e.Number()))
+	}
+	return buf
 }
 
 func dot(a, b []float64) float64 {

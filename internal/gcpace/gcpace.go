@@ -95,13 +95,13 @@ func percent(live, garbage int64) int {
 	return int(max(100*garbage/max(live, 1<<20), defaultPercent))
 }
 
-// percentBeside is percent where cached bytes count as an eighth. They also use up the grant, which is meant for
+// percentBeside is percent where cached bytes count as a sixteenth. They also use up the grant, which is meant for
 // heaps so small that cycles would follow each other at once.
 func percentBeside(live, cached, garbage int64) int {
 	if cached < least {
 		return percent(live, garbage)
 	}
-	return int(100 * max(garbage-cached, live-min(cached, live)*7/8) / max(live, 1))
+	return int(100 * max(garbage-cached, live-min(cached, live)*15/16) / max(live, 1))
 }
 
 // live gives the bytes of the heap that the last cycle found in use.

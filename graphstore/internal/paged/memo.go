@@ -5,6 +5,7 @@ package paged
 type memo struct {
 	key  uint32
 	page *page
+	next *memo
 }
 
 // Memo returns what SetMemo stored under key, or "". It says nothing about rows that are Changed.
@@ -12,11 +13,9 @@ func (s *Span) Memo(key uint32) string {
 	if s.packed == nil {
 		return ""
 	}
-	if memos := s.packed.memos.Load(); memos != nil {
-		for _, m := range *memos {
-			if m.key == key {
-				return m.page.bytes()
-			}
+	for m := s.packed.memos.Load(); m != nil; m = m.next {
+		if m.key == key {
+			return m.page.bytes()
 		}
 	}
 	return ""
@@ -49,13 +48,11 @@ func (s *Span) EachPacked(visit func(slot int, row string)) {
 
 // SetMemo takes ownership of b. Readers may call it concurrently; a memo that loses the race is computed again.
 func (s *Span) SetMemo(f *File, key uint32, b []byte) {
-	memos := []memo{{key, f.newPage(b, disposable)}}
-	if old := s.packed.memos.Load(); old != nil {
-		for _, m := range *old {
-			if m.key != key && m.page.data.Load() != nil {
-				memos = append(memos, m)
-			}
+	memos := &memo{key: key, page: f.newPage(b, disposable)}
+	for m := s.packed.memos.Load(); m != nil; m = m.next {
+		if m.key != key && m.page.data.Load() != nil {
+			memos.next = &memo{m.key, m.page, memos.next}
 		}
 	}
-	s.packed.memos.Store(&memos)
+	s.packed.memos.Store(memos)
 }

@@ -61,7 +61,7 @@ func (s *Span) Clean() bool { return len(s.rows) == 0 }
 type packed struct {
 	extents []extent
 	hints   [SpanSize / hintStep]uint16 // the first extent that ends after each multiple of hintStep
-	memos   atomic.Pointer[[]memo]
+	memos   atomic.Pointer[memo]
 	demand  atomic.Int32
 }
 
