@@ -112,8 +112,12 @@ func timeOnProcessor(b *testing.B, d *cyphertest.Database, query string) {
 		}
 		return u.Utime.Nano() + u.Stime.Nano()
 	}
-	r := rand.New(rand.NewPCG(7, 7))
+	source, runs := rand.NewPCG(7, 7), 0
+	r := rand.New(source)
 	run := func() {
+		if runs++; runs%100 == 0 { // a few users cost far more than the others: both versions must meet the same ones
+			source.Seed(7, 7)
+		}
 		params := graph.NewMap(2)
 		params.Put("id", graph.Int(int64(r.IntN(social.Small.Users))))
 		params.Put("to", graph.Int(int64(r.IntN(social.Small.Users))))

@@ -1,6 +1,7 @@
 package scale
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -25,20 +26,23 @@ func importGraph(b *testing.B, s *server, dir string, nodes int) string {
 		i, k := row/degree, 1+row%degree
 		return fmt.Sprintf("%d,%d,%d", i, neighbour(i, k, nodes), i+k)
 	})
-	s.tool("import", "big", "--to-path", dir, "--nodes=Item="+items, "--relationships=LINK="+links)
+	p := s.tool("import", "big", "--to-path", dir, "--nodes=Item="+items, "--relationships=LINK="+links)
+	b.ReportMetric(float64(peakBytes(p)>>20), "import-peak-MiB")
+	b.ReportMetric((p.UserTime() + p.SystemTime()).Seconds(), "import-cpu-s")
+	check(b, errors.Join(os.Remove(items), os.Remove(links)))
 	return "file://" + onlyBackup(b, dir)
 }
 
 // BenchmarkFootprint loads a graph with ten relationships per node with one property each, three
 // properties per node, one index.
 func BenchmarkFootprint(b *testing.B) {
-	const db, batch = "big", 2000
+	const db, batch, hubMax = "big", 2000, 1_000_000
 	nodes := *relationships / degree
 	dir := b.TempDir()
 	s := newServer(b, *memoryMiB, "server.directories.import="+dir)
-	inBatches := func(statement string) {
-		for from := 0; from < nodes; from += batch {
-			s.run(db, "UNWIND range($x[0], $x[1] - 1) AS i "+statement, []int{from, min(from+batch, nodes), nodes})
+	inBatches := func(count int, statement string) {
+		for from := 0; from < count; from += batch {
+			s.run(db, "UNWIND range($x[0], $x[1] - 1) AS i "+statement, []int{from, min(from+batch, count), nodes})
 		}
 	}
 	timed := func(name string, step func()) {
@@ -63,8 +67,8 @@ func BenchmarkFootprint(b *testing.B) {
 		if s.run(db, "CALL db.awaitIndexes(1800)", nil); *imported {
 			return
 		}
-		inBatches("CREATE (:Item {id: i, name: 'item ' + i, age: i % 90})")
-		inBatches(`MATCH (a:Item {id: i}) UNWIND range(1, 10) AS k
+		inBatches(nodes, "CREATE (:Item {id: i, name: 'item ' + i, age: i % 90})")
+		inBatches(nodes, `MATCH (a:Item {id: i}) UNWIND range(1, 10) AS k
 			MATCH (b:Item {id: (i * 7919 + k * 104729) % $x[2]}) CREATE (a)-[:LINK {weight: i + k}]->(b)`)
 	})
 	b.ReportMetric(float64(peakBytes(s.stop(syscall.SIGKILL)))/float64(*relationships), "peak-B/rel")
@@ -74,7 +78,13 @@ func BenchmarkFootprint(b *testing.B) {
 	s.start()
 	timed("restart", firstAnswer)
 
-	s.run(db, "MATCH (a:Item) WHERE a.id >= 0 CALL (a) { MATCH (a)-[r]-() RETURN sum(r.weight) AS w } RETURN sum(w), max(a.name)", nil)
+	timed("scan", func() {
+		s.run(db, "MATCH (a:Item) WHERE a.id >= 0 RETURN max(a.name), sum(COUNT { (a)<--() })", nil)
+		sum := s.run(db, "MATCH (a:Item) CALL (a) { MATCH (a)-[r]->() RETURN sum(r.weight) AS w } RETURN sum(w)", nil)
+		if want := degree * nodes * (nodes + degree) / 2; sum != fmt.Sprint(want) {
+			b.Fatalf("the weights add up to %s, not %d", sum, want)
+		}
+	})
 	resident, _ := s.usage()
 	b.ReportMetric(float64(resident)/float64(*relationships), "cached-B/rel")
 	files, err := filepath.Glob(filepath.Join(s.dir, "data", "databases", "*", "store", "pages.data"))
@@ -86,7 +96,10 @@ func BenchmarkFootprint(b *testing.B) {
 	}
 	b.ReportMetric(s.metric("graticule_page_cache_bytes")/float64(*relationships), "pages-B/rel")
 
-	s.run(db, "CREATE (:Hub)", nil)
-	inBatches("MATCH (h:Hub), (a:Item {id: i}) CREATE (h)-[:HAS]->(a)")
-	timed("hub-delete", func() { s.run(db, "MATCH (h:Hub) DETACH DELETE h", nil) })
+	for _, size := range []int{min(nodes, hubMax) / 4, min(nodes, hubMax)} {
+		s.run(db, "CREATE (:Hub)", nil)
+		inBatches(size, "MATCH (h:Hub), (a:Item {id: i}) CREATE (h)-[:HAS]->(a)")
+		timed(fmt.Sprint("hub-delete-", size), func() { s.run(db, "MATCH (h:Hub) DETACH DELETE h", nil) })
+	}
+	b.ReportMetric(float64(peakBytes(s.stop(syscall.SIGKILL))>>20), "last-peak-MiB")
 }
