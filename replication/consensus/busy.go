@@ -27,7 +27,7 @@ func (b *busy) storing(es []*raft.Log) (ended func()) {
 
 // writing notes that raft's main loop is about to write size bytes.
 func (b *busy) writing(size int64) (ended func()) {
-	until := time.Now().Add(max(slowWrite, time.Duration(float64(size) / writeSpeed * float64(time.Second))))
+	until := time.Now().Add(max(slowWrite, time.Duration(float64(size)/writeSpeed*float64(time.Second))))
 	b.until.Store(&until)
 	return func() { b.until.Store(nil) }
 }
