@@ -109,7 +109,6 @@ type Result struct {
 	ended bool
 	shut  bool
 	rows  *resultRows // fetched from the run, not handed out yet
-	batch resultRows  // that the run fills
 	Rows  int64       // rows handed out so far
 }
 
@@ -144,15 +143,14 @@ func (p *Plan) Start(ctx context.Context, env Environment) (*Result, error) {
 	if missing != nil {
 		return nil, status.InVersion(p.version, MissingParameters(missing, r.params.Keys()))
 	}
-	res := &Result{run: r, plan: p}
-	res.rows = &res.batch
+	res := &Result{run: r, plan: p, rows: &resultRows{}}
 	return res, nil
 }
 
 // carryOut makes all rows.
 func (res *Result) carryOut(push func(*resultRows) error) error {
 	r, slots := res.run, res.plan.query.resultSlots()
-	batch, size, bytes := &res.batch, 1, int64(0) // the first row is not kept waiting
+	batch, size, bytes := res.rows, 1, int64(0) // the first row is not kept waiting
 	err := res.plan.query.run(r, make(frame, res.plan.width), func(f frame) error {
 		for _, s := range slots {
 			v, err := r.hydrate(f[s])
