@@ -8,7 +8,7 @@ store-test: build ## query cases and TCK without a page cache, more model histor
 	$(SCALE) -run LargerThanMemory -data-mib 128 -cache 8m
 faults-tiny-cache: ## make faults with a page cache of 16 KiB
 	NEO4J_server_memory_pagecache_size=16k $(MAKE) faults
-scale-test: build ## the life of a 4 GiB database in 1 GiB of memory; needs 40 GB of disk
+scale-test: build ## the life of a 4 GiB database in 1 GiB of memory; needs 30 GB of disk
 	$(SCALE) -run LargerThanMemory -memory-mib 1024
 limits-test: build ## servers and replicas of 400 MiB, and the memory settings, under heavy writes
 	$(SCALE) -skip LargerThanMemory
