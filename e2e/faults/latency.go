@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"log"
 	"slices"
 	"sync"
 	"time"
@@ -19,6 +20,7 @@ func (l *latencies) add(took time.Duration, err error) {
 	defer l.mu.Unlock()
 	if l.took = append(l.took, took.Round(time.Millisecond)); err != nil {
 		l.failed++
+		log.Printf("a write failed after %v: %v", took.Round(time.Millisecond), err)
 	}
 }
 
