@@ -11,7 +11,6 @@ import (
 
 // A setting that may change while the server runs holds for the next transaction.
 func TestSettingsChangeWhileRunning(t *testing.T) {
-	t.Parallel()
 	timeout := func(c *node.Config, v string) (err error) {
 		if c.TransactionTimeout, err = time.ParseDuration(v); c.TransactionTimeout < 0 {
 			err = errors.New("below 0s")
