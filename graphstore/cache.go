@@ -22,3 +22,6 @@ type PageCacheStats struct {
 
 // Stats returns the current figures.
 func (c *PageCache) Stats() PageCacheStats { return PageCacheStats(c.cache.Stats()) }
+
+// Shrink evicts about n bytes for a process that is short of memory, and returns how many. The cache grows back.
+func (c *PageCache) Shrink(n int64) int64 { return c.cache.Shrink(n) }

@@ -13,6 +13,7 @@ import (
 
 	"graticule/graph"
 	"graticule/internal/gcpace"
+	"graticule/internal/headroom"
 	"graticule/node/internal/local"
 )
 
@@ -24,6 +25,7 @@ const (
 	limitShare  = 0.8      // that Go's collector holds the process to
 	paceShare   = 1. / 64  // that a busy server may leave as garbage beside what lives
 	bufferShare = 1. / 128 // of each busy database's store
+	windowShare = 1. / 128 // that one stream from another server may send ahead
 	heapOfJava  = 0.7      // of server.memory.heap.max_size, as Neo4j shares it out
 )
 
@@ -49,11 +51,13 @@ func (n *Node) limitMemory() {
 // paceMost is the most garbage that is granted beside the live heap of a busy server.
 const paceMost = 512 << 20
 
-// openPace lets the collector run less often under heavy traffic.
+// openPace lets the collector run less often under heavy traffic, and the page cache yield when memory is short.
 func (n *Node) openPace() (func(), error) {
 	cache := n.replicas.PageCache
 	cached := func() int64 { return cache.Stats().Used }
-	return gcpace.StartBeside(min(int64(paceShare*float64(availableMemory())), paceMost), cached).End, nil
+	pacer := gcpace.StartBeside(min(int64(paceShare*float64(availableMemory())), paceMost), cached)
+	unregister := headroom.Register(cache)
+	return func() { unregister(); pacer.End() }, nil
 }
 
 // storeBuffer gives the bytes that the store of a busy database may gather before it

@@ -215,6 +215,7 @@ func (n *Node) openNetwork(group *errgroup.Group, work context.Context) (func(),
 		return nil, err
 	}
 	cfg := transport.Config{Server: n.local.ID, Listen: n.cfg.Cluster.Listen, Identity: identity, Logger: n.local.Log}
+	cfg.Limits.StreamWindow = int(windowShare * float64(availableMemory()))
 	if len(n.cfg.Emulate) > 0 {
 		cfg.Latency = emulated(n.cfg.Emulate)
 	}

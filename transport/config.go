@@ -31,7 +31,13 @@ type Limits struct {
 	PacketQueue    int           // packets waiting per address; more are dropped; default 64
 	PacketIdle     time.Duration // an address no packet goes to is forgotten; default 1 min
 	NewConnsPerSec int           // connection attempts a second before peers must prove their address; default 256
+	StreamWindow   int           // bytes that a stream may receive ahead of its reader; default and at most 32 MiB
 }
+
+const (
+	streamWindowMin = 1 << 20
+	streamWindowMax = 32 << 20 // 1 Gbit/s over 150 ms wants 19 MB
+)
 
 func (l Limits) withDefaults() Limits {
 	def(&l.StreamsPerConn, 4096)
@@ -44,6 +50,8 @@ func (l Limits) withDefaults() Limits {
 	def(&l.PacketQueue, 64)
 	def(&l.PacketIdle, time.Minute)
 	def(&l.NewConnsPerSec, 256)
+	def(&l.StreamWindow, streamWindowMax)
+	l.StreamWindow = min(max(l.StreamWindow, streamWindowMin), streamWindowMax)
 	return l
 }
 

@@ -99,8 +99,8 @@ func (e *Endpoint) quicConfig() *quic.Config {
 		MaxIncomingStreams:         int64(l.StreamsPerConn),
 		MaxIncomingUniStreams:      1, // the preface
 		RequireStreamCreditRelease: true,
-		MaxStreamReceiveWindow:     32 << 20, // 1 Gbit/s over 150 ms wants 19 MB
-		MaxConnectionReceiveWindow: 64 << 20,
+		MaxStreamReceiveWindow:     uint64(l.StreamWindow),
+		MaxConnectionReceiveWindow: 2 * uint64(l.StreamWindow),
 		EnableDatagrams:            true,
 		// A way may begin to carry smaller packets only, when a tunnel takes over. The
 		// library would not notice: small ones get through and keep the connection alive,

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"graticule/graph"
+	"graticule/internal/headroom"
 	"graticule/status"
 )
 
@@ -64,7 +65,7 @@ func heapBytes() int64 {
 }
 
 // Room tells whether the process can make n bytes more. Before it says no it
-// has the garbage collected.
+// has the garbage collected and the caches shrunk.
 func (p *MemoryPool) Room(n int64) error {
 	if p.Limit > 0 && n > p.Limit {
 		return outOfMemory(n, p.Limit, p.used.Load(), "dbms.memory.transaction.total.max")
@@ -79,7 +80,9 @@ func (p *MemoryPool) Room(n int64) error {
 		return nil
 	}
 	if p.beside+n <= p.Heap || time.Since(p.swept) > sweepPause {
-		runtime.GC()
+		if runtime.GC(); headroom.Reclaim(heapBytes() + n - p.Heap) {
+			runtime.GC()
+		}
 		heap = heapBytes()
 		p.swept, p.beside = time.Now(), heap
 	}

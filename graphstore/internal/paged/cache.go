@@ -3,6 +3,7 @@ package paged
 import (
 	"sync"
 	"sync/atomic"
+	"time"
 )
 
 // Cache limits the bytes of resident pages across files. It evicts by 2Q (Johnson and Shasha, 1994): a page starts in
@@ -18,6 +19,8 @@ type Cache struct {
 	protected   frameList
 	evicted     int64 // bytes so far: the clock by which "soon" is measured
 	collections int
+	lent        int64 // bytes of the limit that Shrink has given up
+	lentAt      time.Time
 
 	misses, evictions, read, written, fileBytes atomic.Int64
 }
@@ -26,6 +29,9 @@ const (
 	deltaShare     = 8       // all deltas together take about limit/deltaShare
 	deltaBytesMax  = 4 << 20 // per collection
 	probationShare = 4       // probation keeps limit/probationShare before protected pages are evicted
+
+	regrowInterval = 2 * time.Second
+	regrowSteps    = 16
 )
 
 // NewCache returns a cache of limit bytes. Any limit works, even one below the size of a page.
@@ -46,7 +52,7 @@ func (c *Cache) Stats() Stats {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return Stats{
-		Limit: c.limit, Used: c.probation.bytes + c.protected.bytes, FileBytes: c.fileBytes.Load(),
+		Limit: c.limit, Used: c.used(), FileBytes: c.fileBytes.Load(),
 		Misses: c.misses.Load(), Evictions: c.evictions.Load(), BytesRead: c.read.Load(), BytesWritten: c.written.Load(),
 	}
 }
@@ -67,7 +73,31 @@ func (c *Cache) admit(f *frame) {
 	} else {
 		c.probation.push(f)
 	}
-	for failures := 0; c.probation.bytes+c.protected.bytes > c.limit && failures < writeFailuresMax; {
+	if c.lent > 0 && time.Since(c.lentAt) > regrowInterval {
+		c.lent, c.lentAt = max(c.lent-c.limit/regrowSteps-1, 0), time.Now()
+	}
+	c.trim()
+}
+
+// Shrink evicts about n bytes for a process that is short of memory, and returns how many. A quarter of the limit stays.
+// The cache grows back in steps, so that it is asked again before it has taken much.
+func (c *Cache) Shrink(n int64) int64 {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	before := c.used()
+	if before <= c.limit/4 {
+		return 0
+	}
+	c.lent, c.lentAt = c.limit-min(max(before-n-c.limit/regrowSteps, c.limit/4), c.limit), time.Now()
+	c.trim()
+	return max(before-c.used(), 0)
+}
+
+func (c *Cache) used() int64 { return c.probation.bytes + c.protected.bytes }
+
+// trim evicts pages until the others fit. It releases mu meanwhile.
+func (c *Cache) trim() {
+	for failures := 0; c.used() > c.limit-c.lent && failures < writeFailuresMax; {
 		p := c.victim()
 		if p == nil {
 			continue
@@ -98,7 +128,7 @@ const writeFailuresMax = 8
 // victim takes one step of the replacement policy. It returns an unlisted page to evict, or nil.
 func (c *Cache) victim() *page {
 	from := &c.protected
-	if c.probation.bytes > c.limit/probationShare || from.head == nil {
+	if c.probation.bytes > (c.limit-c.lent)/probationShare || from.head == nil {
 		from = &c.probation
 	}
 	f := from.head
