@@ -44,7 +44,7 @@ func (g *Group) adoptState(to raft.ServerAddress, refused *raft.AppendEntriesReq
 // describeSnapshot returns the term and the members that a snapshot at a committed index would have.
 func (g *Group) describeSnapshot(index uint64) (*raft.InstallSnapshotRequest, error) {
 	var last raft.Log
-	if err := g.log.GetLog(index, &last); err != nil {
+	if err := g.log.getHeader(index, &last); err != nil {
 		return nil, err
 	}
 	q := &raft.InstallSnapshotRequest{SnapshotVersion: raft.SnapshotVersionMax, LastLogIndex: index, LastLogTerm: last.Term}

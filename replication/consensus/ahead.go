@@ -45,7 +45,8 @@ func (g *groupLog) storeAhead(es []*raft.Log, written func()) error {
 		written()
 		return nil
 	}
-	b, err := g.batchOf(es)
+	records := g.records(es)
+	b, err := g.batchOf(records)
 	if err != nil {
 		return err
 	}
@@ -53,10 +54,10 @@ func (g *groupLog) storeAhead(es []*raft.Log, written func()) error {
 	g.ahead.mu.Lock()
 	g.ahead.first, g.ahead.done = es[0].Index, done
 	g.ahead.mu.Unlock()
-	g.stored(es)
+	g.stored(records)
 	g.l.writers.do(func() {
 		runtime.Gosched() // to the senders: a write keeps its processor until it is done
-		if g.write(b) != nil {
+		if g.writeChunks(es, records) != nil || g.write(b) != nil {
 			return // never: it is not on disk
 		}
 		written()

@@ -40,3 +40,23 @@ func (b *busy) is() bool {
 // follows tells whether this member surely still follows the leader of a term, though it
 // is too busy to say so.
 func (g *Group) follows(term uint64) bool { return g.busy.is() && g.Term() == term }
+
+// handleHeartbeat answers a heartbeat on the group's own connection, where it comes after one among others was late.
+func (w *wire) handleHeartbeat(q *raft.AppendEntriesRequest) (raft.RPCResponse, error) {
+	queue, answer := w.in, make(chan raft.RPCResponse, 1)
+	for {
+		select {
+		case queue <- raft.RPC{Command: q, RespChan: answer}:
+			queue = nil
+		case a := <-answer:
+			return a, nil
+		case <-w.done:
+			return raft.RPCResponse{}, raft.ErrTransportShutdown
+		case <-time.After(heartbeatPatience):
+			if w.follows(q.Term) {
+				a := &raft.AppendEntriesResponse{RPCHeader: q.RPCHeader, Term: q.Term, Success: true}
+				return raft.RPCResponse{Response: a}, nil
+			}
+		}
+	}
+}

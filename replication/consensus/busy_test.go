@@ -10,12 +10,20 @@ import (
 )
 
 func TestASlowFsyncLeavesTheLeader(t *testing.T) {
+	t.Run("shared heartbeats", func(t *testing.T) { slowFsync(t, true) })
+	t.Run("own heartbeats", func(t *testing.T) { slowFsync(t, false) })
+}
+
+func slowFsync(t *testing.T, shared bool) {
 	synctest.Test(t, func(t *testing.T) {
 		var together, takes atomic.Int64
 		var leader *Group
 		for _, s := range carriers(t, &together, 1, func() vfs.FS { return slowDisk{vfs.NewMem(), &takes} }) {
 			if g := s.groups["group-0"]; g.IsLeader() {
 				leader = g
+			}
+			if !shared {
+				_ = s.heartbeats.Close()
 			}
 		}
 		term := leader.Term()

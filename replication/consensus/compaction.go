@@ -104,7 +104,9 @@ func (c *compactor) snapshotted(size, covered int64) error {
 		if bytes += int64(value.Len()); bytes > c.budget() {
 			break
 		}
-		keep++
+		if !log.isChunk(it.Key()) {
+			keep++
+		}
 	}
 	keep = max(keep, recentLeast)
 	c.g.cfg.Logger.Info("took a snapshot", "bytes", size, "entries_kept", keep)

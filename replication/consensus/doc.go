@@ -6,7 +6,7 @@
 // keep their logs in one LogDB, so that their fsyncs coalesce. A snapshot is a
 // checkpoint of the state machine, stored as an archive of its files. It travels on a
 // connection of its own and resumes (snapshot_send.go, snapshot_receive.go); the log is
-// bounded in entries and in bytes (compaction.go).
+// bounded in entries and in bytes (compaction.go). Large entries are stored in chunks (chunks.go).
 //
 // Members talk in a format of their own (message.go, frame.go) over the connections
 // of a Network: wire asks and serves (wire.go, serve.go), entries go ahead of their

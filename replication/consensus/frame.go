@@ -10,6 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"graticule/internal/headroom"
 	"graticule/replication"
 )
 
@@ -54,6 +55,20 @@ func appendQuestion(dst []byte, kind messageKind, m any) ([]byte, error) {
 	return f.frame(len(dst))
 }
 
+// A splice is a large payload that belongs at an offset of a frame, and is sent from where it is.
+type splice struct {
+	at   int
+	data []byte
+}
+
+// spliceQuestion is appendQuestion that does not copy large payloads.
+func spliceQuestion(dst []byte, kind messageKind, m any) ([]byte, []splice, error) {
+	f := fields{b: append(dst, 0, 0, 0, 0, byte(kind)), splicing: true}
+	f.message(m)
+	frame, err := f.frame(len(dst))
+	return frame, f.splices, err
+}
+
 // appendAnswer encodes what raft answered as a frame after dst.
 func appendAnswer(dst []byte, kind messageKind, a raft.RPCResponse) ([]byte, error) {
 	f := fields{b: append(dst, 0, 0, 0, 0, byte(kind))}
@@ -73,6 +88,9 @@ func appendAnswer(dst []byte, kind messageKind, a raft.RPCResponse) ([]byte, err
 // frame puts the length before what was written from start on.
 func (f *fields) frame(start int) ([]byte, error) {
 	n := len(f.b) - start - 4
+	for _, s := range f.splices {
+		n += len(s.data)
+	}
 	if f.bad || n > frameMax {
 		return nil, fmt.Errorf("write a raft message: it cannot be sent (%d bytes)", max(n, 0))
 	}
@@ -92,15 +110,16 @@ func readFrame(r *bufio.Reader) (messageKind, []byte, error) {
 	}
 	_, _ = r.Discard(4)
 	b := make([]byte, min(n, believed))
-	for have := 0; ; {
-		if _, err := io.ReadFull(r, b[have:]); err != nil {
+	if _, err := io.ReadFull(r, b); err != nil {
+		return 0, nil, err
+	}
+	if n > believed {
+		b = append(headroom.Allocate(n)[:0], b...)[:n]
+		if _, err := io.ReadFull(r, b[believed:]); err != nil {
 			return 0, nil, err
 		}
-		if have = len(b); have == n {
-			return messageKind(b[0]), b[1:], nil
-		}
-		b = append(make([]byte, 0, min(n, 8*have)), b...)[:min(n, 8*have)]
 	}
+	return messageKind(b[0]), b[1:], nil
 }
 
 // readQuestion decodes the content of a question.

@@ -108,7 +108,7 @@ func TestNewerLogIsRefused(t *testing.T) {
 	}
 	l.Close()
 	_, err := OpenLogDB(LogConfig{Dir: "log", FS: fs})
-	if !errors.Is(err, replication.ErrNewer) || !strings.Contains(err.Error(), "version 2") {
+	if !errors.Is(err, replication.ErrNewer) || !strings.Contains(err.Error(), "version 3") {
 		t.Errorf("got %v", err)
 	}
 }

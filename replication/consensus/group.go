@@ -56,7 +56,8 @@ type Config struct {
 	// Joining marks a new member whose state was loaded beforehand. Like an empty one it reports Copying until it votes.
 	Joining bool
 
-	// Level returns the cluster's format level; nil means 1. Interrupted snapshots resume from level 2 on.
+	// Level returns the cluster's format level; nil means 1. From level 2 on, interrupted snapshots resume and large
+	// entries are stored in chunks.
 	Level func() replication.FormatLevel
 	// LogBytes is by how much the log grows between two snapshots, and how much of it is kept behind one, unless a
 	// snapshot is larger; 0 means 256 MiB.
@@ -126,6 +127,7 @@ func Open(cfg Config) (*Group, error) {
 	if err != nil {
 		return nil, err
 	}
+	log.level = cfg.Level
 	if err := durable.Folder(cfg.Dir); err != nil {
 		return nil, fmt.Errorf("make snapshot folder: %w", err)
 	}
@@ -177,7 +179,7 @@ func Open(cfg Config) (*Group, error) {
 		}
 		return g.elector.admit(m)
 	}
-	g.wire.amend = g.goBack
+	g.wire.amend, g.wire.follows = g.goBack, g.follows
 	g.snapshots = known
 	member, err := raft.NewRaft(rc, g.fsm, observedLog{log, g}, log, known, guardedTransport{g.elector, log, &g.followers})
 	if err != nil {

@@ -90,7 +90,7 @@ func (l *link) lost(doing string, err error) error {
 }
 
 // write sends a frame that was made in l.out.
-func (l *link) write(frame []byte) error {
+func (l *link) write(frame []byte, splices ...splice) error {
 	l.asked.Add(1)
 	chunks := 0
 	progress := func() { // the first chunk may only have reached a buffer
@@ -98,7 +98,16 @@ func (l *link) write(frame []byte) error {
 			l.sent.Add(1)
 		}
 	}
-	if _, err := idle.Write(l.conn, frame, progress); err != nil {
+	at := 0
+	for _, s := range splices {
+		for _, part := range [][]byte{frame[at:s.at], s.data} {
+			if _, err := idle.Write(l.conn, part, progress); err != nil {
+				return l.lost("send a raft message to", err)
+			}
+		}
+		at = s.at
+	}
+	if _, err := idle.Write(l.conn, frame[at:], progress); err != nil {
 		return l.lost("send a raft message to", err)
 	}
 	if l.out = frame[:0]; cap(frame) > keptMax {
@@ -122,11 +131,11 @@ func (l *link) read(kind messageKind) ([]byte, error) {
 
 // exchange asks a question and waits for the answer.
 func (l *link) exchange(kind messageKind, question, answer any) error {
-	frame, err := appendQuestion(l.out, kind, question)
+	frame, splices, err := spliceQuestion(l.out, kind, question)
 	if err != nil {
 		return err
 	}
-	if err := l.write(frame); err != nil {
+	if err := l.write(frame, splices...); err != nil {
 		return err
 	}
 	b, err := l.read(kind)

@@ -78,8 +78,9 @@ func OpenLogDB(cfg LogConfig) (*LogDB, error) {
 	return l, nil
 }
 
-// logVersion is the version of keys and records (docs/format/raftlog.md).
-const logVersion = 1
+// logVersion is the newest version of keys and records (docs/format/raftlog.md). A store has version 1 until its first
+// chunk is written.
+const logVersion = 2
 
 // checkFormat refuses a log store of a newer version, and marks a new one. The
 // mark stands where the vote of a group without a name would.
@@ -88,7 +89,7 @@ func (l *LogDB) checkFormat() error {
 	v, err := g.GetUint64([]byte("format"))
 	switch {
 	case errors.Is(err, errNotFound):
-		err := g.SetUint64([]byte("format"), logVersion)
+		err := g.SetUint64([]byte("format"), 1)
 		return errors.Join(err, l.db.Flush()) // the first file of the write-ahead log is in an old format (wal.go)
 	case err != nil:
 		return err
@@ -130,6 +131,7 @@ func groupPrefix(group string) []byte {
 type groupLog struct {
 	l      *LogDB
 	prefix []byte
+	level  func() replication.FormatLevel // nil means 1
 
 	mu          sync.Mutex // what follows
 	first, last uint64
@@ -137,9 +139,10 @@ type groupLog struct {
 	changed     chan struct{} // see changedFrom
 	cut         bool          // a suffix was removed, and what replaces it has not come yet
 
-	recent recentLogs
-	stubs  stubCache
-	ahead  aheadOfDisk
+	recent   recentLogs
+	stubs    stubCache
+	payloads sharedPayloads
+	ahead    aheadOfDisk
 }
 
 func (l *LogDB) group(name string) (*groupLog, error) {
@@ -149,11 +152,15 @@ func (l *LogDB) group(name string) (*groupLog, error) {
 		return nil, fmt.Errorf("read log: %w", err)
 	}
 	defer it.Close()
-	if it.First() {
-		g.first = binary.BigEndian.Uint64(it.Key()[len(it.Key())-8:])
+	for ok := it.First(); ok && g.first == 0; ok = it.Next() {
+		if !g.isChunk(it.Key()) {
+			g.first = binary.BigEndian.Uint64(it.Key()[len(it.Key())-8:])
+		}
 	}
-	if it.Last() {
-		g.last = binary.BigEndian.Uint64(it.Key()[len(it.Key())-8:])
+	for ok := it.Last(); ok && g.last == 0; ok = it.Prev() {
+		if !g.isChunk(it.Key()) {
+			g.last = binary.BigEndian.Uint64(it.Key()[len(it.Key())-8:])
+		}
 	}
 	return g, it.Error()
 }
@@ -204,6 +211,24 @@ var errDamagedLog = errors.New("a log entry does not match its checksum")
 
 // GetLog reads one entry; one that is read from disk is checked against its checksum.
 func (g *groupLog) GetLog(index uint64, out *raft.Log) error {
+	err := g.getRecord(index, out)
+	if err == nil && out.Type == logChunked {
+		out.Data, err = g.readChunks(out)
+		out.Type = raft.LogCommand
+	}
+	return err
+}
+
+// getHeader is GetLog that gives a stub for an entry in chunks.
+func (g *groupLog) getHeader(index uint64, out *raft.Log) error {
+	err := g.getRecord(index, out)
+	if err == nil && out.Type == logChunked {
+		out.Type, out.Data = raft.LogCommand, stubMark
+	}
+	return err
+}
+
+func (g *groupLog) getRecord(index uint64, out *raft.Log) error {
 	if g.recent.get(index, out) {
 		return nil
 	}
@@ -276,14 +301,18 @@ func (g *groupLog) StoreLogs(es []*raft.Log) error {
 	if err := g.mayGrow(es); err != nil {
 		return err
 	}
-	b, err := g.batchOf(es)
+	records := g.records(es)
+	b, err := g.batchOf(records)
 	if err != nil {
+		return err
+	}
+	if err := g.writeChunks(es, records); err != nil {
 		return err
 	}
 	if err := g.commit(b); err != nil {
 		return err
 	}
-	g.stored(es)
+	g.stored(records)
 	return nil
 }
 

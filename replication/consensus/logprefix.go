@@ -15,7 +15,7 @@ import (
 // leader's next entries replace them.
 func (g *groupLog) discardBelow(snapshot *raft.SnapshotMeta) error {
 	var e raft.Log
-	switch err := g.GetLog(snapshot.Index, &e); {
+	switch err := g.getHeader(snapshot.Index, &e); {
 	case err == nil && e.Term == snapshot.Term && e.Type != raft.LogNoop:
 		// No snapshot ends at a real no-op. Format level 1 servers put one there to hide a mismatch.
 		return nil

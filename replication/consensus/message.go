@@ -50,6 +50,9 @@ type fields struct {
 	b       []byte
 	reading bool
 	bad     bool // what was read is no such message
+
+	splicing bool
+	splices  []splice
 }
 
 // message reads or writes a question or an answer.
@@ -204,6 +207,8 @@ func (f *fields) bytes(v *[]byte) {
 	n := uint64(len(*v))
 	number(f, &n)
 	switch {
+	case f.splicing && n > keptMax:
+		f.splices = append(f.splices, splice{len(f.b), *v})
 	case !f.reading:
 		f.b = append(f.b, *v...)
 	case n > uint64(len(f.b)):

@@ -45,7 +45,7 @@ func (g *Group) Overrules(p replication.Position) (bool, error) {
 		return true, nil
 	}
 	var e raft.Log
-	err := g.log.GetLog(p.Index, &e)
+	err := g.log.getHeader(p.Index, &e)
 	if errors.Is(err, raft.ErrLogNotFound) { // so old that it went into a snapshot
 		return false, nil
 	}

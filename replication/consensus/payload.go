@@ -58,7 +58,7 @@ func (c *stubCache) clear() {
 func (l observedLog) GetLog(index uint64, out *raft.Log) error {
 	term, epoch, ok := l.stubs.get(index)
 	if !ok {
-		if err := l.groupLog.GetLog(index, out); err != nil || out.Type != raft.LogCommand || len(out.Data) < stubMin {
+		if err := l.getHeader(index, out); err != nil || out.Type != raft.LogCommand || len(out.Data) < stubMin {
 			return err
 		}
 		term = out.Term

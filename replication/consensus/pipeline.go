@@ -85,7 +85,7 @@ func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.App
 	defer func() { <-p.sending }()
 	p.sent.Store(lastOf(args)) // first: a commit that this message misses gets a notice
 	args.LeaderCommitIndex = p.commitIn(args)
-	frame, err := appendQuestion(p.link.out, messageAppend, args)
+	frame, splices, err := spliceQuestion(p.link.out, messageAppend, args)
 	if err != nil {
 		return nil, err
 	}
@@ -94,7 +94,7 @@ func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.App
 	case <-p.done:
 		return nil, raft.ErrPipelineShutdown
 	}
-	if err := p.link.write(frame); err != nil {
+	if err := p.link.write(frame, splices...); err != nil {
 		return nil, err
 	}
 	p.told.Store(max(p.told.Load(), args.LeaderCommitIndex))

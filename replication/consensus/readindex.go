@@ -39,7 +39,7 @@ func (g *Group) lastCommand(index uint64) (uint64, error) {
 	applied := g.Committed()
 	for ; index > applied; index-- {
 		var e raft.Log
-		switch err := g.log.GetLog(index, &e); {
+		switch err := g.log.getHeader(index, &e); {
 		case errors.Is(err, raft.ErrLogNotFound): // compacted, hence applied by now
 			return g.Committed(), nil
 		case err != nil:

@@ -78,7 +78,7 @@ func resume(f *fsm, log *groupLog, snaps raft.SnapshotStore) (*resumed, error) {
 		return nil, err
 	}
 	var e raft.Log
-	switch err := log.GetLog(at.Index, &e); {
+	switch err := log.getHeader(at.Index, &e); {
 	case errors.Is(err, raft.ErrLogNotFound):
 		if fed, err := log.GetUint64([]byte(fedUpTo)); err == nil && fed == at.Index {
 			return out, nil // the log is still on its way
@@ -154,7 +154,7 @@ func (r *resumption) aim(log *groupLog, at replication.Position) error {
 	}
 	for r.index = last; r.index > at.Index; r.index-- {
 		var e raft.Log
-		if err := log.GetLog(r.index, &e); errors.Is(err, raft.ErrLogNotFound) {
+		if err := log.getHeader(r.index, &e); errors.Is(err, raft.ErrLogNotFound) {
 			break // before the log begins
 		} else if err != nil {
 			return err

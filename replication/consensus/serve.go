@@ -98,8 +98,13 @@ func (w *wire) handle(m raft.RPC, answers <-chan raft.RPCResponse) (a raft.RPCRe
 	if w.reply != nil {
 		return w.reply(m.Command), nil
 	}
+	q, ok := m.Command.(*raft.AppendEntriesRequest)
+	heartbeat := ok && lastOf(q) == 0 && q.LeaderCommitIndex == 0 // admit may make others look like one
 	if w.admit != nil && !w.admit(m) {
 		return a, raft.ErrTransportShutdown
+	}
+	if heartbeat && w.follows != nil {
+		return w.handleHeartbeat(q)
 	}
 	select {
 	case w.in <- m:

@@ -27,6 +27,8 @@ type wire struct {
 	admit func(raft.RPC) bool
 	// amend may change raft's answer before it is sent. It is set as admit is.
 	amend func(raft.RPC, raft.RPCResponse)
+	// follows tells whether a heartbeat of a term may be answered in raft's place. It is set as admit is.
+	follows func(term uint64) bool
 	// reply answers messages in raft's place where they are not for one group. It is
 	// set as admit is.
 	reply func(message any) raft.RPCResponse

@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
+	"net"
 
+	"graticule/internal/headroom"
 	"graticule/replication"
 )
 
@@ -61,7 +63,7 @@ func readFrame(r io.Reader) (frameKind, []byte, error) {
 		return 0, nil, err
 	}
 	if n-1 > believed {
-		body = append(make([]byte, 0, n-1), body...)[:n-1]
+		body = append(headroom.Allocate(int(n - 1))[:0], body...)[:n-1]
 		if _, err := io.ReadFull(r, body[believed:]); err != nil {
 			return 0, nil, err
 		}
@@ -74,12 +76,26 @@ func readFrame(r io.Reader) (frameKind, []byte, error) {
 
 func appendEntries(dst []byte, es []replication.Entry) []byte {
 	for _, e := range es {
-		dst = binary.AppendUvarint(dst, e.Index)
-		dst = binary.AppendUvarint(dst, e.Term)
-		dst = binary.AppendUvarint(dst, uint64(len(e.Data)))
-		dst = append(dst, e.Data...)
+		dst = append(appendEntryHeader(dst, e), e.Data...)
 	}
 	return dst
+}
+
+func appendEntryHeader(dst []byte, e replication.Entry) []byte {
+	return binary.AppendUvarint(binary.AppendUvarint(binary.AppendUvarint(dst, e.Index), e.Term), uint64(len(e.Data)))
+}
+
+// writeEntries writes a batch as one frame. Only its last entry can be larger than a batch, and is then not copied.
+func writeEntries(w io.Writer, es []replication.Entry) error {
+	last := es[len(es)-1]
+	if len(last.Data) <= batchBytes {
+		return writeFrame(w, frameEntries, appendEntries(nil, es))
+	}
+	start := appendFrame(nil, frameEntries, appendEntryHeader(appendEntries(nil, es[:len(es)-1]), last))
+	binary.BigEndian.PutUint32(start, binary.BigEndian.Uint32(start)+uint32(len(last.Data)))
+	binary.BigEndian.PutUint32(start[4:], crc32.Update(binary.BigEndian.Uint32(start[4:]), crc32.IEEETable, last.Data))
+	_, err := (&net.Buffers{start, last.Data}).WriteTo(w)
+	return err
 }
 
 func decodeEntries(b []byte) ([]replication.Entry, error) {

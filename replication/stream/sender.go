@@ -91,7 +91,7 @@ func (s *sender) step(ctx context.Context, progress *Progress, shipped Observer)
 	case len(entries) > 0:
 		began, last := time.Now(), entries[len(entries)-1].Index
 		progress.committed(max(last, committed))
-		if err := writeFrame(s.conn, frameEntries, appendEntries(nil, entries)); err != nil {
+		if err := writeEntries(s.conn, entries); err != nil {
 			return fmt.Errorf("ship entries: %w", err)
 		}
 		shipped.saw(entries, began)
