@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"graticule/graphstore"
+	"graticule/internal/headroom"
 	"graticule/internal/room"
 	"graticule/replication"
 	"graticule/replication/consensus"
@@ -83,6 +84,8 @@ type proposal struct {
 }
 
 func (d *Door) admit(ctx context.Context, c *graphstore.Commit) (p proposal, err error) {
+	const envelopeMax = 48
+	entry := headroom.Allocate(envelopeMax + c.PayloadSize())[:0] // may wait, so before the mutex
 	_, validate := d.traces.Start(ctx, "tx.validate")
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -92,9 +95,9 @@ func (d *Door) admit(ctx context.Context, c *graphstore.Commit) (p proposal, err
 		return p, err
 	}
 	ctx, p.span = d.traces.Start(ctx, "raft.propose")
-	env := replication.Envelope{Kind: replication.KindChangeset, Term: d.term, Time: d.now().UnixNano(), Payload: c.Payload()}
+	env := replication.Envelope{Kind: replication.KindChangeset, Term: d.term, Time: d.now().UnixNano()}
 	env.TraceID, env.SpanID = telemetry.Carried(ctx)
-	p.pending = d.group.Propose(env.Append(nil))
+	p.pending = d.group.Propose(c.AppendPayload(env.Append(entry)))
 	d.inFlight[c.ID] = struct{}{}
 	p.slot = d.window.Add(c)
 	p.done = make(chan struct{})

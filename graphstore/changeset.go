@@ -62,7 +62,14 @@ type Commit struct {
 
 // Payload is what goes into the log: the ids and the changeset, without the footprint.
 func (c *Commit) Payload() []byte {
-	dst := make([]byte, 0, len(c.Changeset)+32+len(c.Token))
+	return c.AppendPayload(make([]byte, 0, c.PayloadSize()))
+}
+
+// PayloadSize returns an upper bound of the payload's length.
+func (c *Commit) PayloadSize() int { return len(c.Changeset) + 32 + len(c.Token) }
+
+// AppendPayload encodes the payload after dst.
+func (c *Commit) AppendPayload(dst []byte) []byte {
 	dst = append(dst, c.ID.Origin[:]...)
 	dst = binary.AppendUvarint(dst, c.ID.Sequence)
 	dst = appendBytes(dst, c.Token)
@@ -76,7 +83,7 @@ func (c *Commit) Append(dst []byte) []byte {
 	}
 	dst = appendHashes(dst, c.Reads)
 	dst = appendHashes(dst, c.Writes)
-	return append(dst, c.Payload()...)
+	return c.AppendPayload(dst)
 }
 
 // DecodeCommit decodes what Append encoded; the changeset shares b.

@@ -8,6 +8,7 @@ import (
 	"graticule/catalog"
 	"graticule/commit"
 	"graticule/graphstore"
+	"graticule/internal/headroom"
 	"graticule/internal/room"
 	"graticule/node/internal/peerauth"
 	"graticule/replication"
@@ -35,6 +36,9 @@ func Of(err error) *status.Error {
 		return status.New(status.UnsupportedOperation, "51N26", "%v.", err)
 	case errors.Is(err, peerauth.ErrNotEnabled), errors.Is(err, catalog.ErrServerDropped):
 		return status.New(status.Forbidden, "42NFF", "Not allowed here: %v. Connect to an enabled server.", err)
+	case errors.Is(err, headroom.ErrNoRoom):
+		return status.New(status.MemoryPoolOutOfMemory, "50N42",
+			"The leader has too little free memory for this commit. Nothing was written; retry, or use smaller transactions.")
 	case errors.Is(err, room.ErrFull):
 		return status.New(status.TransactionLogError, "50N42", "%v. Nothing was written; reads go on, and so do writes when there is room again.", err)
 	case errors.Is(err, context.Canceled):

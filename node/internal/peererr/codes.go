@@ -6,6 +6,7 @@ import (
 	"graticule/catalog"
 	"graticule/commit"
 	"graticule/graphstore"
+	"graticule/internal/headroom"
 	"graticule/internal/room"
 	"graticule/node/internal/peerauth"
 	"graticule/replication"
@@ -29,6 +30,7 @@ var codes = []struct {
 	{"base-too-old", graphstore.ErrBaseTooOld, "the transaction began before what the leader remembers of recent writes"},
 	{"stale-term", graphstore.ErrStaleTerm, "the entry was validated in an older term"},
 	{"disk-full", room.ErrFull, "the disk of the server is full"},
+	{"no-memory", headroom.ErrNoRoom, "not enough free memory"},
 	{"database-exists", catalog.ErrDatabaseExists, "the database exists already"},
 	{"database-not-found", catalog.ErrDatabaseNotFound, "the database does not exist"},
 	{"user-exists", catalog.ErrUserExists, "the user exists already"},

@@ -9,6 +9,7 @@ import (
 
 	"graticule/commit"
 	"graticule/graphstore"
+	"graticule/internal/headroom"
 	"graticule/node/internal/local"
 	"graticule/node/internal/observe"
 	"graticule/node/internal/peer"
@@ -76,7 +77,12 @@ func (n *Set) ServeCommit(ctx context.Context, header []byte, c transport.Conn) 
 		return
 	}
 	term := n.leadingTerm(database)
-	b, err := io.ReadAll(io.LimitReader(c, peer.CommitMax+1))
+	b, err := headroom.ReadAll(io.LimitReader(c, peer.CommitMax+1))
+	if errors.Is(err, headroom.ErrNoRoom) {
+		_, _ = io.CopyN(io.Discard, c, peer.CommitMax) // the sender reads only when it has written all
+		_, _ = c.Write(peererr.EncodeRefusal(err, n.FormatLevel()))
+		return
+	}
 	if err != nil || len(b) > peer.CommitMax { // a commit that is cut must not look like a whole one
 		c.Reset()
 		return
@@ -131,7 +137,8 @@ func (n *Set) commitAt(ctx context.Context, leader, database string, c *graphsto
 	if !ok {
 		return out, commit.ErrNotLeader
 	}
-	answer, err := n.Peers.Ask(ctx, m.Cluster, leader, transport.Commit, CommitHeader(ctx, database), c.Append(nil))
+	request := c.Append(headroom.Allocate(64 + 8*(len(c.Reads)+len(c.Writes)) + c.PayloadSize())[:0])
+	answer, err := n.Peers.Ask(ctx, m.Cluster, leader, transport.Commit, CommitHeader(ctx, database), request)
 	if err != nil {
 		return out, errors.Join(commit.ErrOutcomeUnknown, err)
 	}
