@@ -151,7 +151,7 @@ func (s *Store) applyAll(entries []replication.Entry, results []replication.Resu
 				return i, err
 			}
 			ids = append(ids, appliedID{c.ID, storedToken(c.Token), e.Index})
-			st.changed = e.Index
+			st.changed, st.commits = e.Index, st.commits+1
 			results[i].Value = AppliedInfo{Index: e.Index}
 		case replication.KindMark:
 		default:

@@ -16,6 +16,7 @@ type state struct {
 	position replication.Position
 	time     int64  // leader time of the last entry, Unix nanoseconds
 	changed  uint64 // index of the last changeset; after a start or a restore, of whatever was last
+	commits  uint64 // changesets applied since the start or a restore
 
 	nodes   rowTable
 	rels    rowTable

@@ -237,6 +237,9 @@ func (s *Store) Applied() replication.Position { return s.state.Load().position 
 // change nothing that a transaction reads.
 func (s *Store) Changed() uint64 { return s.state.Load().changed }
 
+// Commits counts the commits applied here since the store was opened or restored.
+func (s *Store) Commits() uint64 { return s.state.Load().commits }
+
 // AppliedTime gives the leader's time of the last applied entry, in Unix nanoseconds.
 func (s *Store) AppliedTime() int64 { return s.state.Load().time }
 

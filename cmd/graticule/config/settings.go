@@ -114,6 +114,8 @@ func generalSettings() []setting {
 		{"gds.memory.max", "0", "Most memory for projected graphs and analytics jobs; 0 means 40% of what the process may use.", size(func(c *node.Config) *int64 { return &c.Analytics.Memory })},
 		{"gds.threads.max", "0", "Most threads of all analytics jobs; 0 means all processors, less one if there are more than two.", atLeast(0, func(c *node.Config) *int { return &c.Analytics.Threads })},
 		{"gds.write.batch_size", "1000", "Nodes or relationships in one transaction of an analytics write-back.", atLeast(1, func(c *node.Config) *int { return &c.Analytics.WriteBatch })},
+		{"gds.write.max_pause", "500ms", "Longest pause between the batches of a write-back while others commit too; 0 means the default.",
+			duration(func(c *node.Config) *time.Duration { return &c.Analytics.WritePause })},
 		{"gds.secondaries_only", "false", "Refuse analytics on databases without secondaries, instead of running it on a primary.", boolean(func(c *node.Config) *bool { return &c.Analytics.SecondariesOnly })},
 		{"graticule.temporary_files.max", "10g", "Most space that temporary files of queries may take.", size(func(c *node.Config) *int64 { return &c.Memory.Spill })},
 		{"server.memory.pagecache.size", "0", "Memory for the graphs and indexes of all databases, at most half of what is available; 0 means a quarter.", size(func(c *node.Config) *int64 { return &c.Memory.PageCache })},

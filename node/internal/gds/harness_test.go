@@ -59,6 +59,7 @@ func must(t *testing.T, err error) {
 func (s *server) Caller() gds.Caller            { return s.caller }
 func (s *server) Statement() (string, string)   { return "neo4j-transaction-1", "" }
 func (s *server) AwaitReplicas(context.Context) {}
+func (s *server) Commits() uint64               { return s.db.Store.Commits() }
 func (s *server) Self() string                  { return s.id }
 func (s *server) Name(id string) string         { return "server-" + id }
 

@@ -5,6 +5,7 @@ import (
 	"runtime"
 	"slices"
 	"sync"
+	"time"
 
 	"graticule/cypher/exec"
 )
@@ -14,9 +15,10 @@ const Version = "2.13.0"
 
 // Limits bound what analytics takes of a server.
 type Limits struct {
-	Memory     int64 // bytes of all graphs and jobs; 0 means no limit
-	Threads    int   // of all jobs; 0 means all cores, less one if there are more than two
-	WriteBatch int   // nodes or relationships in one transaction of a write-back; 0 means 1,000
+	Memory     int64         // bytes of all graphs and jobs; 0 means no limit
+	Threads    int           // of all jobs; 0 means all cores, less one if there are more than two
+	WriteBatch int           // nodes or relationships in one transaction of a write-back; 0 means 1,000
+	WritePause time.Duration // the longest pause of a write-back beside other writers; 0 means 500 ms
 }
 
 // Config configures a Service.
@@ -36,6 +38,8 @@ type Session interface {
 	Statement() (transaction, text string)
 	// Track is told of a job before it queues, and may refuse it. end is called once with its outcome.
 	Track(job *Job) (end func(error), err error)
+	// Commits returns a counter of the commits that the local replica has applied.
+	Commits() uint64
 	// AwaitReplicas returns when the reachable replicas have applied what the statement has committed.
 	AwaitReplicas(ctx context.Context)
 }
@@ -74,6 +78,9 @@ func New(cfg Config) *Service {
 		if cfg.Threads = runtime.GOMAXPROCS(0); cfg.Threads > 2 {
 			cfg.Threads--
 		}
+	}
+	if cfg.WritePause <= 0 {
+		cfg.WritePause = 500 * time.Millisecond
 	}
 	if cfg.WriteBatch <= 0 {
 		cfg.WriteBatch = 1000

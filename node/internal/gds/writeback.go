@@ -14,8 +14,8 @@ import (
 const (
 	// batchValuesMax ends a batch of long lists early.
 	batchValuesMax = 32 << 10
-	// pauseMax bounds the pause after a batch, whose commit may have been slow from distance rather than load.
-	pauseMax = 50 * time.Millisecond
+	// retryPause is the wait before a batch is tried again.
+	retryPause = 50 * time.Millisecond
 	// retryFor is how long a batch is tried again after conflicts and leader changes.
 	retryFor = 30 * time.Second
 )
@@ -28,23 +28,25 @@ type batch struct {
 }
 
 // writeBack calls write for 0..n-1, in transactions of their own, and returns how much they wrote. One batch is in
-// flight at a time, followed by a pause as long as its commit, so that other writers have the leader half of the time.
+// flight at a time, followed by a pause if others are committing too.
 // Batches that were committed stay if a later one fails.
 func (c *call) writeBack(n int, write func(b *batch, i int) error) (written int64, err error) {
 	for from, lastCommit := 0, time.Now(); from < n; {
 		var b batch
-		next, pause, err := c.writeBatch(&b, from, min(from+c.service.cfg.WriteBatch, n), write)
+		before := c.session.Commits()
+		next, took, err := c.writeBatch(&b, from, min(from+c.service.cfg.WriteBatch, n), write)
+		pause := pauseAfter(took, c.session.Commits()-before, c.service.cfg.WritePause)
 		// A transient error means that nothing was committed; an unknown outcome is not transient.
 		if e := status.As(err); err == nil {
 			from, written, lastCommit = next, written+b.written, time.Now()
-		} else if pause = pauseMax; e == nil || !retriable(e) || time.Since(lastCommit) > retryFor {
+		} else if pause = retryPause; e == nil || !retriable(e) || time.Since(lastCommit) > retryFor {
 			return written, err
 		}
 		if from == n {
 			break
 		}
 		select {
-		case <-time.After(min(pause, pauseMax)):
+		case <-time.After(pause):
 		case <-c.Context.Done():
 			return written, context.Cause(c.Context)
 		}

@@ -77,3 +77,10 @@ func (s analyticsSession) AwaitReplicas(ctx context.Context) {
 		s.t.n.Analytics.AwaitReplicas(ctx, s.t.def, index)
 	}
 }
+
+func (s analyticsSession) Commits() uint64 {
+	if r := s.t.n.Replicas.Get(s.t.def.ID); r != nil {
+		return r.Store.Commits()
+	}
+	return 0
+}
