@@ -212,7 +212,7 @@ func TestCountedPairsWithManyDistinctValues(t *testing.T) {
 	if m.same(match+result, match+"WITH * "+result); !m.plans(match+result, "CountPaths") {
 		t.Error("the pattern was enumerated")
 	}
-	if m.plans("MATCH (a)-->()-->(c) WHERE a.k < c.k RETURN count(*)", "CountPaths") {
+	if m.plans("MATCH (a)-->()-->(c) WHERE a.k < c.k RETURN sum(c.k - a.k)", "CountPaths") {
 		t.Error("nodes that all differ were classified, which is slower than enumerating")
 	}
 }
@@ -273,6 +273,39 @@ func TestCountedPathsWhereTypesImplyLabels(t *testing.T) {
 			if m.same(query, match+"WITH * RETURN b.v, count(*)"); !m.plans(query, "CountPaths") {
 				t.Errorf("%s was enumerated", query)
 			}
+		}
+	}
+}
+
+func TestConditionsOnTwoUniqueValuesAreCounted(t *testing.T) {
+	m, r, sieved := newTangle(t, 200, 1800), rand.New(rand.NewPCG(11, 12)), 0
+	for range 60 {
+		match := "MATCH " + randomTree(r, 2+r.IntN(2)) + " WHERE " + drawn(r, "n0.k < n2.k", "id(n0) <= id(n2)",
+			"n0.k + n0.v > n2.k AND n0.v <> n2.v", "toString(n0.k) < toString(n2.k)", "any(x IN [n0] WHERE x.k < n2.k)")
+		result := " RETURN " + drawn(r, "count(n1)", "n0.v, count(n2)", "sum(n0.k)")
+		if m.same(match+result, match+" WITH *"+result); m.plans(match+result, "CountPaths") && !m.plans(match+result, "Filter") {
+			sieved++
+		}
+	}
+	if sieved < 10 {
+		t.Errorf("only %d patterns were counted without rows", sieved)
+	}
+	const match, divides = "MATCH (a)-[:X]->()-[:Y]->(c) WHERE ", "3 / (a.k - c.k) > 0 RETURN count(*)"
+	m.same(match+"a <> c AND "+divides, match+"a.k - c.k IN [1, 2, 3] WITH * RETURN count(*)")
+	if _, err := m.Run(t.Context(), match+divides, nil); err == nil || !m.plans(match+"a <> c AND "+divides, "CountPaths") {
+		t.Errorf("a division by zero in a counted pattern: %v", err)
+	}
+}
+
+func TestCountsFollowChangesOfDegreesAndLoops(t *testing.T) {
+	m := newTangle(t, 1500, 4000)
+	for _, change := range []string{
+		"RETURN 1", "MATCH (n) WHERE n.k % 97 = 0 CREATE (n)-[:X]->(n)", "MATCH (n)-[r]->(n) WHERE n.k % 41 = 0 DELETE r",
+		"MATCH (a {k: 5}), (b) WHERE b.k < 600 CREATE (a)-[:X]->(b), (b)-[:Y]->(b)", "MATCH (a {k: 5}) DETACH DELETE a",
+	} {
+		m.answer(change)
+		for _, match := range []string{"MATCH ()-->(b)-->() ", "MATCH ()-[:X]-(b)-[:X]->() ", "MATCH ()-[:Y]-(b)<--() "} {
+			m.same(match+"RETURN b.v, count(*)", match+"WITH * RETURN b.v, count(*)")
 		}
 	}
 }

@@ -84,7 +84,12 @@ func (tx *Tx) ExpandInto(from, to []graph.NodeID, dir graph.Direction, types []g
 	tx.state.unlinkDeleted()
 	out.Reset()
 	ds := dirs(dir)
+	degrees := degreeReader{state: tx.state, types: types}
 	for i := range from {
+		if from[i] == to[i] && !tx.cfg.Write && !tx.reading() && degrees.word(from[i:])&1 == 0 {
+			out.EndSource()
+			continue
+		}
 		for _, d := range ds {
 			if tx.reading() {
 				tx.readPair(from[i], to[i], d, types)
@@ -127,18 +132,17 @@ func (tx *Tx) Degree(ids []graph.NodeID, dir graph.Direction, types []graph.Type
 	if slices.Contains(types, graph.AnyType) {
 		counted = nil
 	}
-	for i, id := range ids {
-		out[i] = 0
-		for _, d := range ds {
-			if tx.reading() {
-				tx.readEdges(id, d, types)
-			}
-			if !tx.lost(id) {
-				out[i] += int64(tx.state.edges.degree(id, d, counted))
-			}
+	clear(out[:len(ids)])
+	for _, d := range ds {
+		degrees := degreeReader{state: tx.state, dir: d, types: counted}
+		degrees.add(ids, len(ds) == 2 && d == 0, out) // a loop counts once
+		for i := 0; i < len(ids) && tx.reading(); i++ {
+			tx.readEdges(ids[i], d, types)
 		}
-		if len(ds) == 2 && out[i] > 0 {
-			tx.state.edges.between(id, id, 0, counted, func(graph.RelID, graph.TypeID) { out[i]-- }) // a loop counts once
+	}
+	for i := 0; i < len(ids) && !tx.deletedNodes.empty(); i++ {
+		if tx.lost(ids[i]) {
+			out[i] = 0
 		}
 	}
 	return nil

@@ -96,12 +96,17 @@ func (tx *Tx) NodeColumn(ids []graph.NodeID, key graph.KeyID, out *graph.Column)
 	return nil
 }
 
-func (tx *Tx) columnIfWorthwhile(span *paged.Span, key graph.KeyID, ids []graph.NodeID) column {
+// inFirstSpan counts the leading ids that share a span.
+func inFirstSpan(ids []graph.NodeID) int {
 	run := 1
 	for run < len(ids) && ids[run]/paged.SpanSize == ids[0]/paged.SpanSize {
 		run++
 	}
-	if !span.WorthMemo(run) {
+	return run
+}
+
+func (tx *Tx) columnIfWorthwhile(span *paged.Span, key graph.KeyID, ids []graph.NodeID) column {
+	if !span.WorthMemo(inFirstSpan(ids)) {
 		return ""
 	}
 	b := makeColumn(span, key)

@@ -248,7 +248,7 @@ func (m model) checkAdjacency(t *testing.T, tx *Tx, rng *rand.Rand, nodes []grap
 	}
 	var out graph.Adjacency
 	for _, id := range nodes[:min(len(nodes), 100)] {
-		for _, p := range [][2]graph.NodeID{{id, nodes[0]}, {nodes[0], id}, {id, nodes[rng.IntN(len(nodes))]}} {
+		for _, p := range [][2]graph.NodeID{{id, nodes[0]}, {nodes[0], id}, {id, id}, {id, nodes[rng.IntN(len(nodes))]}} {
 			noError(t, tx.ExpandInto(p[:1], p[1:], dir, types, &out))
 			sameList(t, "between two nodes", ascending(out.Rel), pairs[p])
 		}

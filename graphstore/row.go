@@ -161,7 +161,7 @@ func decodeValue(s string) graph.Value {
 		_, at := paged.Uvarint(s, 1)
 		return graph.Bytes(paged.Bytes(s[at:]))
 	case graph.KindList:
-		return decodeList(s)
+		return decodeList(s, nil)
 	}
 	r := reader{b: paged.Bytes(s)}
 	v := r.value(0)
@@ -177,9 +177,13 @@ func decodeFloat(s string) graph.Value {
 	return graph.Float(math.Float64frombits(binary.BigEndian.Uint64(paged.Bytes(s[1:]))))
 }
 
-func decodeList(s string) graph.Value {
+// decodeList uses buffer for the elements if they fit.
+func decodeList(s string, buffer []graph.Value) graph.Value {
 	n, at := paged.Uvarint(s, 1)
-	values, i := make([]graph.Value, n), 0
+	if uint64(cap(buffer)) < n {
+		buffer = make([]graph.Value, n)
+	}
+	values, i := buffer[:n], 0
 	for rest := paged.Bytes(s[at:]); i < len(values) && len(rest) >= floatSize; i, at = i+1, at+floatSize {
 		if graph.Kind(rest[0]) != graph.KindFloat {
 			break
@@ -212,6 +216,7 @@ func (r *reader) mustHaveRead() {
 const (
 	sharedMin     = 8 << 10 // bytes from which a string is most of its page, and is never copied
 	rememberedMin = 64      // bytes from which a decoded list is remembered
+	borrowedMax   = 4 << 10 // bytes up to which a list is decoded anew for each borrower
 )
 
 // value decodes a property for the caller of a transaction, who may keep it for long.

@@ -246,6 +246,23 @@ func (tx *Tx) NodeProperty(ids []graph.NodeID, key graph.KeyID, out []graph.Valu
 	return nil
 }
 
+// BorrowNodeProperty fetches a property of one node. A list may be decoded into *buffer, which grows as needed; it is
+// then valid until the buffer is used again, and its elements for good.
+func (tx *Tx) BorrowNodeProperty(id graph.NodeID, key graph.KeyID, buffer *[]graph.Value) graph.Value {
+	if tx.reading() {
+		tx.fp.read(mix(fpNodeProp, uint64(id), tx.keyHash(key)))
+	}
+	s := tx.state.nodes.encoded(uint64(id), key)
+	if s == "" || graph.Kind(s[0]) != graph.KindList || len(s) > borrowedMax {
+		return tx.value(s)
+	}
+	list := decodeList(tx.unpinned(s), *buffer)
+	if len(list.AsList()) > cap(*buffer) {
+		*buffer = list.AsList()
+	}
+	return list
+}
+
 // RelProperty fetches one property of many relationships.
 func (tx *Tx) RelProperty(ids []graph.RelID, key graph.KeyID, out []graph.Value) error {
 	for i, id := range ids {

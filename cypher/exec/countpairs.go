@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"slices"
 
 	"graticule/cypher/internal/pathcount"
@@ -19,17 +20,39 @@ func (c *countPlan) pairsFit(pl *planner) bool {
 	return float64(8+sumBytes+classBytes*keys)*pl.stats.Nodes("") <= float64(pl.r.account.share())
 }
 
+// A spineEnd takes the far nodes that the terms reach from one class of roots, and then makes their rows.
+type spineEnd interface {
+	beginTerm(factor int64)
+	add(f frame, nodes []graph.NodeID, ways []int64) error
+	flush(f frame, next push) error
+}
+
+type termSum struct {
+	factor int64 // of the current term
+	bound  int64 // of all sums, here and in the aggregates
+}
+
+func (t *termSum) beginTerm(factor int64) { t.factor = factor }
+
+// admit fails if a sum may have overflowed with so many more matches.
+func (t *termSum) admit(matches int64) error {
+	if t.bound = addCounts(t.bound, multiplyCounts(matches, max(t.factor, -t.factor))); t.bound == tooMany {
+		return tooManyMatches()
+	}
+	return nil
+}
+
 // pairCounter sums the matches of some roots by the class of the far node.
 type pairCounter struct {
+	termSum
 	r       *run
+	slot    int
 	classes *classifier
 	places  countCache // of each far node in sums
 
 	sums    []classSum
 	touched []int64 // places
 	fresh   []int64
-	factor  int64 // of the current term
-	bound   int64 // of all sums, here and in the aggregates
 }
 
 type classSum struct {
@@ -38,11 +61,19 @@ type classSum struct {
 	touched bool
 }
 
+func (c *countPlan) spineEnd(r *run) spineEnd {
+	far := c.p.nodes[c.far].slot
+	if c.sieved {
+		return &pairSieve{r: r, preds: c.across, lane: [1]lane{{slot: far}}, failed: map[graph.NodeID]int64{}}
+	}
+	p := &pairCounter{r: r, slot: far, classes: newClassifier(r, c.reads, far)}
+	p.places = countCache{r: r, holder: r.holder, compute: p.place, required: true}
+	return p
+}
+
 // pairs is the step CountPaths with a far node.
 func (c *countPlan) pairs(r *run, next push) take {
-	root, far := c.p.nodes[c.root].slot, c.p.nodes[c.far].slot
-	p := &pairCounter{r: r, classes: newClassifier(r, c.reads, far)}
-	p.places = countCache{r: r, holder: r.holder, compute: p.place, required: true}
+	root, p := c.p.nodes[c.root].slot, c.spineEnd(r)
 	var spines []*spineWalker
 	for _, t := range c.terms {
 		spines = append(spines, c.walker(r, t.Root, p))
@@ -54,14 +85,14 @@ func (c *countPlan) pairs(r *run, next push) take {
 			for len(ones) < len(nodes) {
 				ones = append(ones, 1)
 			}
+			ch.f[root] = graph.NodeRef(nodes[0])
 			for t, spine := range spines {
-				p.factor = c.terms[t].Factor
+				p.beginTerm(c.terms[t].Factor)
 				if err := spine.walk(ch.f, nodes, ones[:len(nodes)]); err != nil {
 					return err
 				}
 			}
-			ch.f[root] = graph.NodeRef(nodes[0])
-			return p.flush(ch.f, far, next)
+			return p.flush(ch.f, next)
 		})
 	}
 }
@@ -102,18 +133,15 @@ func (p *pairCounter) add(f frame, nodes []graph.NodeID, ways []int64) error {
 		s.matches += factor * ways[i]
 		total = addCounts(total, ways[i])
 	}
-	if p.bound = addCounts(p.bound, multiplyCounts(total, max(factor, -factor))); p.bound == tooMany {
-		return tooManyMatches()
-	}
-	return err
+	return cmp.Or(err, p.admit(total))
 }
 
 // flush makes a row for each class that has matches, and resets the sums.
-func (p *pairCounter) flush(f frame, slot int, next push) (err error) {
+func (p *pairCounter) flush(f frame, next push) (err error) {
 	for _, at := range p.touched {
 		s := p.sums[at]
 		if p.sums[at] = (classSum{node: s.node}); err == nil {
-			f[slot] = graph.NodeRef(s.node)
+			f[p.slot] = graph.NodeRef(s.node)
 			err = p.r.times(s.matches, f, next)
 		}
 	}
@@ -131,7 +159,7 @@ type spineWalker struct {
 	ways, nextWays []int64
 }
 
-func (c *countPlan) walker(r *run, v *pathcount.Vertex, p *pairCounter) *spineWalker {
+func (c *countPlan) walker(r *run, v *pathcount.Vertex, p spineEnd) *spineWalker {
 	aside, onward := v.Split(c.far)
 	w := &spineWalker{next: p.add}
 	if counter := c.counter(r, aside); len(counter.filters)+len(counter.branches) > 0 {

@@ -2,6 +2,7 @@ package exec
 
 import (
 	"errors"
+	"math"
 	"slices"
 	"strings"
 
@@ -46,6 +47,7 @@ type countPlan struct {
 	across    []predicate         // on two nodes; checked on the weighted rows
 	reads     []variableRead      // by these and by what follows
 	root, far int                 // the nodes that are read; equal if there is at most one
+	sieved    bool                // the conditions across are checked while counting, and far gets no rows
 	terms     []pathcount.Term
 }
 
@@ -148,16 +150,17 @@ func (pl *planner) countPaths(limit float64) (ops []op) {
 			cost += c.spineCost(pl, t.Root, access.Rows)
 		}
 		if cost < limit && c.far != c.root {
-			if !c.pairsFit(pl) {
-				continue
-			}
-			cost += countRowCost * c.pairRows(pl, access.Rows)
+			cost += c.choosePairs(pl, access.Rows)
 		}
 		if cost < limit {
 			limit, ops = cost, append(start.build(start.actions(access)), op{
 				name: "CountPaths", details: strings.Join(titles, ", "), rows: access.Rows, build: c.rows, absorb: c.chunks,
 			})
 			for _, pr := range c.across {
+				if c.sieved {
+					ops[len(ops)-1].details += ", " + pr.text
+					continue
+				}
 				ops = append(ops, op{name: "Filter", details: pr.text, rows: access.Rows, build: filterStep(pr.test)})
 			}
 		}
@@ -189,13 +192,28 @@ func (c *countPlan) spineCost(pl *planner, v *pathcount.Vertex, visits float64) 
 	return cost + countNodeCost*all // classes pay only where nodes are reached repeatedly
 }
 
-// pairRows estimates the weighted rows for so many roots. There are no statistics of distinct values, so it follows
+// choosePairs decides between classes and a sieve for the far node, and returns the cost for so many roots.
+func (c *countPlan) choosePairs(pl *planner, roots float64) float64 {
+	rows, visits := c.pairRows(pl, roots)
+	classes, sieve := countRowCost*rows, countRelCost*visits+countRowCost*roots
+	if !c.pairsFit(pl) {
+		classes = math.Inf(1)
+	}
+	readLater := slices.ContainsFunc(c.p.reads, func(x variableRead) bool { return x.slot == c.p.nodes[c.far].slot })
+	if c.sieved = !readLater && sieve < classes; c.sieved {
+		return sieve
+	}
+	return classes
+}
+
+// pairRows estimates the weighted rows for so many roots, and the visits to far nodes.
+// There are no statistics of distinct values, so it follows
 // the spine from one chunk of roots and classifies both ends. If that fails, it assumes a row for each visit.
-func (c *countPlan) pairRows(pl *planner, roots float64) float64 {
+func (c *countPlan) pairRows(pl *planner, roots float64) (rows, visits float64) {
 	r, root, sample := pl.r, c.p.nodes[c.root], make([]graph.NodeID, chunkRows)
 	label, known := r.rarest(root.must)
 	if !known {
-		return 0
+		return 0, 0
 	}
 	cursor := r.nodesWith(label)
 	n, err := cursor.Next(sample)
@@ -210,9 +228,9 @@ func (c *countPlan) pairRows(pl *planner, roots float64) float64 {
 		v, visits, sample = onward.Child, visits*c.degree(pl, v, e), reached.Neighbour
 	}
 	if variety := newClassifier(r, c.reads, c.p.nodes[c.far].slot).variety(sample); err == nil && variety < 0.5 {
-		return min(visits, groups*variety*float64(len(sample)))
+		return min(visits, groups*variety*float64(len(sample))), visits
 	}
-	return visits
+	return visits, visits
 }
 
 func (c *countPlan) degree(pl *planner, v *pathcount.Vertex, e pathcount.Edge) float64 {

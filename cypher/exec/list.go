@@ -127,6 +127,7 @@ func (c *compiler) elementsOf(e ast.Expr) func(r *run, f frame) (elements, error
 			return elements{from: from, step: step, n: int64(min(n, math.MaxInt64)), known: true}, err
 		}
 	}
+	value = c.borrowed(e, value)
 	return func(r *run, f frame) (elements, error) {
 		v, err := value(r, f)
 		if err != nil || v.IsNull() {

@@ -135,9 +135,10 @@ type run struct {
 	boolArg    [1]bool
 	valueArg   [1]graph.Value
 	limits     map[*selection]*lengthLimit
-	tables     []*valueTable // of lists that no row changes
-	keys       []graph.KeyID // of properties that are read by name, each one more; 0: not known yet
-	args       []graph.Value // of the function calls under way, a stack
+	tables     []*valueTable   // of lists that no row changes
+	keys       []graph.KeyID   // of properties that are read by name, each one more; 0: not known yet
+	lists      [][]graph.Value // buffers of borrowed lists, numbered as keys
+	args       []graph.Value   // of the function calls under way, a stack
 	labelSets  graph.LabelSets
 	labelsOf   []graph.LabelID // those that labelWords and labelList name
 	labelWords []string

@@ -338,6 +338,12 @@ func (c *Context) In(a, list graph.Value) (graph.Value, error) {
 	}
 	unknown := false
 	for _, e := range ListOf(list) {
+		if a.Kind() == graph.KindString && e.Kind() == graph.KindString {
+			if c.Work(1); a.AsString() == e.AsString() {
+				return graph.True, nil
+			}
+			continue
+		}
 		switch x := c.Equal(a, e); {
 		case x.IsTrue():
 			return graph.True, nil

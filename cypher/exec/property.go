@@ -1,0 +1,76 @@
+package exec
+
+import (
+	"graticule/cypher/ast"
+	"graticule/cypher/fn"
+	"graticule/graph"
+	"graticule/graph/temporal"
+)
+
+func (c *compiler) property(e *ast.Property) eval {
+	key := e.Key.Value
+	if lit, ok := e.Subject.(*ast.Literal); ok && !lit.Value.IsNull() {
+		c.fail(e, "InvalidArgumentType", "Type mismatch: expected Map, Node, Relationship, Point, "+
+			"Duration, Date, Time, LocalTime, LocalDateTime or DateTime but was %v", lit.Value.Kind())
+	}
+	subject, i := c.expr(e.Subject), c.keys
+	c.keys++
+	return func(r *run, f frame) (graph.Value, error) {
+		s, err := subject(r, f)
+		if err != nil {
+			return graph.Null, err
+		}
+		if s.Kind() == graph.KindNode {
+			k, ok := r.keyAt(i, key)
+			return r.nodeProperty(s.NodeID(), k, ok)
+		}
+		return r.property(s, key)
+	}
+}
+
+// nodeProperty reads a property of a node; known=false when no entity has such a key.
+func (r *run) nodeProperty(id graph.NodeID, key graph.KeyID, known bool) (graph.Value, error) {
+	if r.graph.NodeDeleted(id) {
+		return graph.Null, deletedError("node", uint64(id))
+	}
+	if !known {
+		return graph.Null, nil
+	}
+	r.nodeArg[0] = id
+	err := r.graph.NodeProperty(r.nodeArg[:], key, r.valueArg[:])
+	return r.valueArg[0], err
+}
+
+// property reads subject.key.
+func (r *run) property(s graph.Value, key string) (graph.Value, error) {
+	switch s.Kind() {
+	case graph.KindNull:
+		return graph.Null, nil
+	case graph.KindNode:
+		k, ok := r.key(key)
+		return r.nodeProperty(s.NodeID(), k, ok)
+	case graph.KindRel:
+		k, ok := r.key(key)
+		if r.graph.RelDeleted(s.RelID()) {
+			return graph.Null, deletedError("relationship", uint64(s.RelID()))
+		}
+		if !ok {
+			return graph.Null, nil
+		}
+		r.relArg[0] = s.RelID()
+		err := r.graph.RelProperty(r.relArg[:], k, r.valueArg[:])
+		return r.valueArg[0], err
+	case graph.KindMap:
+		v, _ := s.AsMap().Get(key)
+		return v, nil
+	case graph.KindPoint:
+		return fn.PointComponent(s.AsPoint(), key)
+	}
+	if v, ok := temporal.Component(s, key); ok {
+		return v, nil
+	}
+	if s.Kind() >= graph.KindDate && s.Kind() <= graph.KindDuration {
+		return graph.Null, fn.NoField(s, key)
+	}
+	return graph.Null, fn.NotOfType(s, "MAP", "Type mismatch: expected a map but was %s", fn.Inspect(s))
+}
