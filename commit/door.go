@@ -85,7 +85,7 @@ type proposal struct {
 
 func (d *Door) admit(ctx context.Context, c *graphstore.Commit) (p proposal, err error) {
 	const envelopeMax = 48
-	entry := headroom.Allocate(envelopeMax + c.PayloadSize())[:0] // may wait, so before the mutex
+	entry := headroom.AllocateNow(envelopeMax + c.PayloadSize())[:0] // may collect garbage, so before the mutex
 	_, validate := d.traces.Start(ctx, "tx.validate")
 	d.mu.Lock()
 	defer d.mu.Unlock()

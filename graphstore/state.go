@@ -64,8 +64,11 @@ type touched struct {
 	schema bool
 }
 
-// join adds what another one holds.
+// join adds what another one holds, which is not used afterwards.
 func (t *touched) join(o *touched) {
+	if len(t.nodes)+len(t.rels) == 0 { // the lists of a large commit are not copied
+		t.nodes, t.rels, o.nodes, o.rels = o.nodes, o.rels, nil, nil
+	}
 	t.nodes, t.rels, t.tokens = append(t.nodes, o.nodes...), append(t.rels, o.rels...), append(t.tokens, o.tokens...)
 	t.schema = t.schema || o.schema
 }

@@ -2,8 +2,8 @@ package headroom
 
 import (
 	"runtime"
+	"runtime/debug"
 	"runtime/metrics"
-	"slices"
 	"sync"
 	"time"
 	"weak"
@@ -12,35 +12,62 @@ import (
 const (
 	// largeMin is the size from which a buffer has to find room.
 	largeMin = 4 << 20
-	// waitMax bounds the wait for other buffers, one of which may be the caller's.
-	waitMax = 5 * time.Second
+	// waitMax bounds the wait for other buffers, whose holder may in turn wait for the caller.
+	waitMax = 30 * time.Second
 	// garbageShare is the part of the limit that stays free, or the collector would run all the time.
 	garbageShare = 8
 	// reclaimsMax bounds the rounds of makeRoom: others allocate meanwhile, and evicted pages may still be in use.
 	reclaimsMax = 3
 )
 
-var large struct {
-	sync.Mutex // held while one caller looks for room
-	buffers    []weak.Pointer[byte]
-}
+var (
+	turn sync.Mutex // held by the one caller of Allocate that waits; taken before mu
 
-// Allocate is make([]byte, n), after it has made what room it can. It may take seconds when memory is short.
+	mu      sync.Mutex // makes finding room and taking it one step
+	buffers = map[weak.Pointer[byte]]int64{}
+)
+
+// Allocate is make([]byte, n) for a caller that holds no other large buffer. When memory is short because of those of
+// others, it waits for them.
 func Allocate(n int) []byte {
 	if n < largeMin {
 		return make([]byte, n)
 	}
-	large.Lock()
-	defer large.Unlock()
-	for began := time.Now(); !makeRoom(n) && time.Since(began) < waitMax; {
-		if forgetCollected(); len(large.buffers) == 0 {
-			break
+	turn.Lock()
+	defer turn.Unlock()
+	for began := time.Now(); ; time.Sleep(min(20*time.Millisecond+time.Since(began)/4, time.Second/2)) {
+		b := allocate(n, func(held int64) bool {
+			return held < debug.SetMemoryLimit(-1)/garbageShare || time.Since(began) >= waitMax
+		})
+		if b != nil {
+			return b
 		}
-		time.Sleep(20*time.Millisecond + time.Since(began)/4)
+	}
+}
+
+// AllocateNow is Allocate without the wait, for a caller that is about to copy a buffer and then give that up.
+func AllocateNow(n int) []byte { return allocate(n, func(int64) bool { return true }) }
+
+// allocate returns nil if there is no room, unless anyway, given the bytes of all large buffers, says to go on.
+func allocate(n int, anyway func(held int64) bool) []byte {
+	if n < largeMin {
+		return make([]byte, n)
+	}
+	mu.Lock()
+	defer mu.Unlock()
+	fits, held := makeRoom(n), int64(0)
+	for p, size := range buffers {
+		if p.Value() == nil {
+			delete(buffers, p)
+		} else {
+			held += size
+		}
+	}
+	if !fits && !anyway(held) {
+		return nil
 	}
 	b := make([]byte, n)
-	forgetCollected()
-	large.buffers = append(large.buffers, weak.Make(&b[0]))
+	buffers[weak.Make(&b[0])] = int64(n)
 	return b
 }
 
@@ -53,10 +80,6 @@ func makeRoom(n int) bool {
 		runtime.GC()
 	}
 	return true
-}
-
-func forgetCollected() {
-	large.buffers = slices.DeleteFunc(large.buffers, func(p weak.Pointer[byte]) bool { return p.Value() == nil })
 }
 
 // shortfall returns by how much n more bytes would be too many. Garbage counts until it is collected.

@@ -32,7 +32,11 @@ func ReadAll(r io.Reader) ([]byte, error) {
 	if err != io.EOF { //nolint:errorlint // a wrapped EOF is a failure
 		return nil, err
 	}
-	all := Allocate(size)[:0]
+	all := allocate(size, func(int64) bool { return false })
+	if all == nil {
+		return nil, ErrNoRoom
+	}
+	all = all[:0]
 	for _, block := range blocks {
 		all = append(all, block...)
 	}

@@ -67,7 +67,11 @@ func (g *groupLog) writeChunks(es, records []*raft.Log) error {
 		if records[i].Type != logChunked {
 			continue
 		}
-		err := set(append(groupPrefix(""), "sformat"...), binary.BigEndian.AppendUint64(nil, logVersion))
+		var err error
+		if !g.l.chunked.Load() { // in every flush, this key would overlap the whole log and have it rewritten
+			err = set(append(groupPrefix(""), "sformat"...), binary.BigEndian.AppendUint64(nil, logVersion))
+			g.l.chunked.Store(err == nil)
+		}
 		for at := 0; at < len(e.Data) && err == nil; at += chunkSize {
 			key := binary.BigEndian.AppendUint32(g.chunkPrefix(e.Index, e.Term), uint32(at))
 			err = set(key, e.Data[at:min(at+chunkSize, len(e.Data))])

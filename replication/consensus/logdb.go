@@ -7,6 +7,7 @@ import (
 	"hash/crc32"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -38,7 +39,8 @@ type LogDB struct {
 	db      *pebble.DB
 	cfg     LogConfig
 	pace    pace
-	writers writers // of what is sent ahead of the disk
+	writers writers     // of what is sent ahead of the disk
+	chunked atomic.Bool // the version was raised since the start
 }
 
 // OpenLogDB opens or makes the log database.

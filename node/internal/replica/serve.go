@@ -137,7 +137,7 @@ func (n *Set) commitAt(ctx context.Context, leader, database string, c *graphsto
 	if !ok {
 		return out, commit.ErrNotLeader
 	}
-	request := c.Append(headroom.Allocate(64 + 8*(len(c.Reads)+len(c.Writes)) + c.PayloadSize())[:0])
+	request := c.Append(headroom.AllocateNow(64 + 8*(len(c.Reads)+len(c.Writes)) + c.PayloadSize())[:0])
 	answer, err := n.Peers.Ask(ctx, m.Cluster, leader, transport.Commit, CommitHeader(ctx, database), request)
 	if err != nil {
 		return out, errors.Join(commit.ErrOutcomeUnknown, err)
