@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"graticule/graph"
+	"graticule/graphstore/internal/paged"
 )
 
 // --- adjacency ---
@@ -34,6 +35,11 @@ func (tx *Tx) Expand(req *graph.ExpandRequest, out *graph.Adjacency) error {
 	ds := dirs(req.Direction)
 	for ; req.Source < len(req.Sources); req.Source++ {
 		id := req.Sources[req.Source]
+		if rest := req.Sources[req.Source:]; req.Source%paged.PrefetchMax == 0 && scattered(rest) {
+			for _, d := range ds {
+				paged.Prefetch(&tx.state.edges.rows[d], rest)
+			}
+		}
 		if tx.reading() {
 			for _, d := range ds {
 				tx.readEdges(id, d, req.Types)

@@ -162,14 +162,19 @@ func giveBack(b *idBuffers) {
 // eachChunk hands the ids of a cursor on in chunks, the first ones small: the
 // consumer may not want more.
 func (r *run) eachChunk(c graph.NodeCursor, slot int, f frame, next take) error {
+	return r.eachChunkOf(chunkRows, c, slot, f, next)
+}
+
+// eachChunkOf is eachChunk with chunks that grow to so many rows.
+func (r *run) eachChunkOf(rows int, c graph.NodeCursor, slot int, f frame, next take) error {
 	defer c.Close()
 	b := buffers()
 	defer giveBack(b)
 	size := firstChunkRows
 	if _, shared := c.(nodePieces); shared { // which sizes its pieces itself
-		size = chunkRows
+		size = rows
 	}
-	for ; ; size = min(2*size, chunkRows) {
+	for ; ; size = min(2*size, rows) {
 		if cap(b.nodes) < size {
 			b.nodes = make([]graph.NodeID, size)
 		}
@@ -221,7 +226,7 @@ func (n *patternNode) scanChunks() source {
 			if !ok {
 				return nil
 			}
-			return r.eachChunk(r.nodesWith(label), n.slot, f, next)
+			return r.eachChunkOf(max(n.scanRows, chunkRows), r.nodesWith(label), n.slot, f, next)
 		}
 	}
 }

@@ -11,6 +11,9 @@ import (
 // When two nodes of a counted pattern are read, the root and the far node, only the spine between them is walked, and
 // without making rows. What hangs off the spine is counted, and the matches are summed for each pair of classes.
 
+// pairScanRows is the size of a chunk of roots. Each chunk makes a row for each pair of classes.
+const pairScanRows = 16 * chunkRows
+
 // sumBytes is what a pairCounter keeps for each class.
 const sumBytes = 40
 

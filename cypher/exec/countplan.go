@@ -48,6 +48,7 @@ type countPlan struct {
 	reads     []variableRead      // by these and by what follows
 	root, far int                 // the nodes that are read; equal if there is at most one
 	sieved    bool                // the conditions across are checked while counting, and far gets no rows
+	fewRoots  bool                // the roots fall into few classes
 	terms     []pathcount.Term
 }
 
@@ -151,6 +152,9 @@ func (pl *planner) countPaths(limit float64) (ops []op) {
 		}
 		if cost < limit && c.far != c.root {
 			cost += c.choosePairs(pl, access.Rows)
+			if c.fewRoots && len(root.props)+len(c.preds[root.slot]) == 0 { // so only short values are read of a chunk
+				alone.scanRows = pairScanRows
+			}
 		}
 		if cost < limit {
 			limit, ops = cost, append(start.build(start.actions(access)), op{
@@ -219,6 +223,7 @@ func (c *countPlan) pairRows(pl *planner, roots float64) (rows, visits float64) 
 	n, err := cursor.Next(sample)
 	err, sample = errors.Join(err, cursor.Close()), sample[:n]
 	groups, visits := roots*newClassifier(r, c.reads, root.slot).variety(sample), roots
+	c.fewRoots = groups < roots/2
 	for v := c.terms[0].Root; !slices.Contains(v.Nodes, c.far); {
 		_, onward := v.Split(c.far)
 		e, reached := onward.Edges[0], graph.Adjacency{}

@@ -39,7 +39,7 @@
 //	Eager barriers     eagerness.go matched.go written.go mergeeager.go settle.go
 //	Vectorization      chunk.go vector.go arithmetic.go callvector.go seekchunks.go chunksinks.go
 //	Memory, spilling   memory.go keep.go overflow.go kept.go putoff.go
-//	Concurrency        parallel.go groupmerge.go coroutine.go
+//	Concurrency        parallel.go giveway.go groupmerge.go coroutine.go
 //	Procedures         procedure.go declare.go nested.go
 //	Files and URLs     csv.go csvreader.go csvdoubts.go fetch.go exportfile.go
 package exec

@@ -57,6 +57,8 @@ type patternNode struct {
 	anyOf  []string  // labels of which any match has one; nil when not known
 	props  []propEquals
 	seeks  []seek // conditions of WHERE that an index may answer; WHERE checks them again
+
+	scanRows int // in a chunk of its scan, if more than chunkRows
 }
 
 type propEquals struct {
