@@ -143,9 +143,14 @@ func (c *Column) Keep(marked []bool) {
 
 // Repeat adds a value n times.
 func (c *Column) Repeat(v Value, n int) {
-	for range n {
+	for ; n > 0 && !c.Boxed; n-- {
 		c.Append(v)
 	}
+	values := c.Values
+	for range n {
+		values = append(values, v)
+	}
+	c.Values = values
 }
 
 // Fill sets the column to n references of a kind, KindNode or KindRel.

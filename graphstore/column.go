@@ -86,7 +86,9 @@ func (tx *Tx) NodeColumn(ids []graph.NodeID, key graph.KeyID, out *graph.Column)
 		for len(ids) > 0 && ids[0]/paged.SpanSize == number {
 			if c == "" || span.Changed(uint64(ids[0])) {
 				out.Append(tx.value(tx.state.nodes.encoded(uint64(ids[0]), key)))
-			} else if out.Boxed || out.Mixed {
+			} else if out.Boxed {
+				out.Values = append(out.Values, tx.columnValue(c, ids[0], key))
+			} else if out.Mixed {
 				out.Append(tx.columnValue(c, ids[0], key))
 			} else if kind, word := c.at(ids[0]); kind == out.Kind && len(ids) > 1 && ids[1]/paged.SpanSize != number {
 				out.Bits = append(out.Bits, word) // ids at random

@@ -68,6 +68,10 @@ func (r row) readEnds(e *graph.RelEnds) {
 func (r row) find(key graph.KeyID) (from, value, to int) {
 	from = len(r) - len(r.props())
 	for from < len(r) {
+		if k, size := r[from], r[from+1]; k|size < 0x80 && graph.KeyID(k) < key { // nearly always one byte each
+			from += 2 + int(size)
+			continue
+		}
 		k, at := paged.Uvarint(string(r), from)
 		if k > uint64(key) {
 			break

@@ -330,6 +330,9 @@ func (c *compiler) binary(e *ast.Binary) eval {
 		}
 	}
 	first, second := c.term(e.Left), c.term(e.Right)
+	if e.Op == ast.OpIn {
+		second.value = c.borrowed(e.Right, second.value)
+	}
 	left, right := first.value, second.value
 	both := func(f2 operation) eval {
 		return func(r *run, f frame) (graph.Value, error) {
@@ -404,7 +407,6 @@ func (c *compiler) binary(e *ast.Binary) eval {
 		}
 	}
 	if e.Op == ast.OpIn {
-		right = c.borrowed(e.Right, right)
 		return c.in(e, left, both(operations[e.Op]))
 	}
 	if e.Op == ast.OpDivide && calculated(e) {
