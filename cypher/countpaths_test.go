@@ -309,3 +309,17 @@ func TestCountsFollowChangesOfDegreesAndLoops(t *testing.T) {
 		}
 	}
 }
+
+func TestScatteredColumnsEqualRows(t *testing.T) {
+	m := newTangle(t, 5000, 0)
+	m.answer(`MATCH (n) WITH collect(n) AS all UNWIND range(0, 29999) AS i
+		WITH all[i / 100] AS a, all[i * i % 4999] AS b CREATE (a)-[:X]->(b)`)
+	for _, change := range []string{
+		"RETURN 1", "MATCH (n) WHERE n.k % 1700 < 9 SET n.k = -n.k", "MATCH (n) WHERE n.k % 400 = 1 SET n.k = 0.5",
+		"MATCH (n) SET n.k = CASE WHEN n.k % 300 > 0 THEN n.k + 1 END",
+	} {
+		m.answer(change)
+		const query = "MATCH (a) WITH a MATCH (a)-->(b) RETURN sum(b.k), count(b.k), sum(b.v)"
+		m.same(query, "PROFILE "+query) // which reads row by row
+	}
+}

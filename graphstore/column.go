@@ -104,35 +104,6 @@ func (tx *Tx) NodeColumn(ids []graph.NodeID, key graph.KeyID, out *graph.Column)
 	return nil
 }
 
-// scattered guesses whether there are several ids in no order.
-func scattered(ids []graph.NodeID) bool { return len(ids) >= 4 && ids[3]-ids[0] > paged.SpanSize }
-
-// gatherBits is appendBits for scattered ids. It finds some columns first and then reads them, so that the cache misses
-// overlap.
-func (tx *Tx) gatherBits(ids []graph.NodeID, key graph.KeyID, out *graph.Column) int {
-	var columns [64]column
-	ids = ids[:min(len(ids), len(columns))]
-	for i, id := range ids {
-		if span := tx.state.nodes.Span(uint64(id)); span != nil && !span.Changed(uint64(id)) {
-			columns[i] = column(span.Memo(uint32(key)))
-		}
-		if columns[i] == "" {
-			ids = ids[:i]
-			break
-		}
-	}
-	n, bits := 0, out.Bits[len(out.Bits):][:len(ids)]
-	for want := out.Kind; n < len(ids); n++ {
-		kind, word := columns[n].at(ids[n])
-		if kind != want {
-			break
-		}
-		bits[n] = word
-	}
-	out.Bits = out.Bits[:len(out.Bits)+n]
-	return n
-}
-
 // inFirstSpan counts the leading ids that share a span.
 func inFirstSpan(ids []graph.NodeID) int {
 	run := 1

@@ -43,7 +43,8 @@ type Tx struct {
 	used    []reads
 	last    lookup
 	lists   *recentLists
-	holds   uint32 // 1 while it has a reference to the page file; atomic
+	columns *columnTables // nil until scattered nodes are read
+	holds   uint32        // 1 while it has a reference to the page file; atomic
 
 	writeCount    uint64
 	dataWritten   bool // a transaction changes data or the schema, never both
