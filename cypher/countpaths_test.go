@@ -244,6 +244,7 @@ func TestCountedRowsKeepTheirOrderOnSeveralWorkers(t *testing.T) {
 		"MATCH (a)-->(b)-->(c) RETURN a.g, c.g, count(*)",
 		"MATCH (a:N)-->(b)-->(c) WHERE a.k > 1500 RETURN a.g, c.v, count(*)",
 		"MATCH (a)-->(b)-->(c) RETURN c.g, count(*)",
+		"MATCH (a)-->(b)-->(c) RETURN a.g, sum(c.v), avg(c.v)",
 	} {
 		m.Workers = nil
 		text := func() (rows []string) {

@@ -13,7 +13,7 @@ func (c *Context) AddTimes(a Accumulator, v graph.Value, n int64) error {
 		a.AddCount(n)
 		return nil
 	case *sum:
-		if a.part { // which checks the size of each value
+		if a.part && (v.Kind() != graph.KindInt || !a.exact(math.Abs(v.Number())*float64(n-1))) {
 			return ErrInexact
 		}
 		if err := a.Add(v); err != nil {
