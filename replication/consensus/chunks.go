@@ -26,8 +26,8 @@ const (
 	chunkSize  = 256 << 10
 
 	// logChunked is the type of a descriptor, whose data is the payload's length and checksum.
-	logChunked     raft.LogType = 0x80
-	descriptorSize              = 8
+	logChunked     = raft.LogType(0x80)
+	descriptorSize = 8
 )
 
 // chunkPrefix sorts between an entry and the next, so that chunks are deleted with it. The term keeps them apart from
