@@ -39,7 +39,7 @@ func TestSmallServerTakesMuchText(t *testing.T) {
 	s.start()
 	s.await("neo4j", "RETURN 1", "1")
 	want := writeText(s, "neo4j", 1000, 4)
-	t.Logf("peak %d MiB", peakBytes(s.stop(syscall.SIGKILL))>>20)
+	t.Logf("peak %d MiB", s.killAndPeakMiB())
 	s.start()
 	s.await("neo4j", totalText, want)
 }
@@ -49,7 +49,7 @@ func TestSettingsBoundTheProcess(t *testing.T) {
 	s.start()
 	s.await("neo4j", "RETURN 1", "1")
 	s.await("neo4j", totalText, writeText(s, "neo4j", 1000, 4))
-	peak := peakBytes(s.stop(syscall.SIGKILL)) >> 20
+	peak := s.killAndPeakMiB()
 	if t.Logf("peak %d MiB", peak); peak > 512 { // the program's own file counts too
 		t.Error("the process is much larger than its heap and page cache")
 	}
@@ -79,7 +79,7 @@ func TestReplicasSmallerThanTheirLeader(t *testing.T) {
 		s.await("big", "MATCH (n:Item {updated: true}) RETURN sum(size(n.text))", want)
 	}
 	for _, s := range replicas {
-		t.Logf("peak %d MiB", peakBytes(s.stop(syscall.SIGKILL))>>20)
+		t.Logf("peak %d MiB", s.killAndPeakMiB())
 	}
 }
 
@@ -112,7 +112,7 @@ func TestLeaderSmallerThanItsWriters(t *testing.T) {
 	if got, want := leader.run("neo4j", totalText, nil), fmt.Sprint((3+batches.Load())*batchMiB<<20); got != want {
 		t.Errorf("%s bytes are stored, and %s were acknowledged", got, want)
 	}
-	t.Logf("%d concurrent commits; peak %d MiB", batches.Load(), peakBytes(leader.stop(syscall.SIGKILL))>>20)
+	t.Logf("%d concurrent commits; peak %d MiB", batches.Load(), leader.killAndPeakMiB())
 }
 
 // A replica with little memory follows large commits of several databases at once: of texts, and of many small nodes.
@@ -157,5 +157,5 @@ func TestSmallReplicaOfSeveralBusyDatabases(t *testing.T) {
 			small.await(name, query, leader.run(name, query, nil))
 		}
 	}
-	t.Logf("peak %d MiB", peakBytes(small.stop(syscall.SIGKILL))>>20)
+	t.Logf("peak %d MiB", small.killAndPeakMiB())
 }

@@ -106,6 +106,20 @@ func (s *server) stop(signal syscall.Signal) *os.ProcessState {
 
 func peakBytes(p *os.ProcessState) int64 { return p.SysUsage().(*syscall.Rusage).Maxrss << 10 }
 
+// killAndPeakMiB fails if the server has died before. Unlike peakBytes, its figure never includes what the test's own
+// process had reached when it started the server.
+func (s *server) killAndPeakMiB() int64 {
+	s.usage()
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", s.process.Process.Pid))
+	check(s.t, err)
+	_, rest, _ := strings.Cut(string(status), "VmHWM:")
+	var kib int64
+	_, err = fmt.Sscan(rest, &kib)
+	check(s.t, err)
+	s.stop(syscall.SIGKILL)
+	return kib >> 10
+}
+
 // usage returns the resident bytes and the processor time of the running process.
 func (s *server) usage() (resident int64, cpu time.Duration) {
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", s.process.Process.Pid))
