@@ -48,7 +48,7 @@ func TestIdempotencyKeysArePerUserOnceTheFormatLevelRises(t *testing.T) {
 	}
 	last.cfg.MaxFormatLevel = 0
 	c.start(last)
-	eventually(t, time.Minute, "the level rises", func() bool { return c.value(d, clusterLevelQuery) == int64(2) })
+	eventually(t, time.Minute, "the level rises", func() bool { return c.value(d, clusterLevelQuery) == int64(replication.SupportedLevel()) })
 	create("", "old", 1)
 	create("", "new", 1)
 	create("ann", "new", 2)

@@ -14,10 +14,12 @@ const (
 	Level1 FormatLevel = 1
 	// Level2 holds the formats added by the second release.
 	Level2 FormatLevel = 2
+	// Level3 holds the formats added since 0.2.0. It is the only level that may still change.
+	Level3 FormatLevel = 3
 )
 
 // SupportedLevel returns the highest level this build supports.
-func SupportedLevel() FormatLevel { return Level2 }
+func SupportedLevel() FormatLevel { return Level3 }
 
 // ErrFormatLevel means that an operation needs a level the cluster has not reached. It had no effect.
 var ErrFormatLevel = errors.New("the cluster's format level is too low")
