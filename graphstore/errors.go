@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"graticule/graph"
+	"graticule/internal/durable"
 )
 
 var (
@@ -30,7 +31,7 @@ var (
 	// ErrTooLarge means that a transaction changes more than one entry of the log may hold.
 	ErrTooLarge = errors.New("the transaction changes more than one entry of the log may hold")
 	// ErrDamaged means files or records that cannot be read back.
-	ErrDamaged = errors.New("the store is damaged")
+	ErrDamaged = durable.ErrDamaged
 	// ErrClosed means that the store was closed, and its pages can no longer be read.
 	ErrClosed = errors.New("the store is closed")
 	// ErrNotAVector means a vector that the similarity of an index cannot compare.

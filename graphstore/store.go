@@ -317,8 +317,12 @@ func (s *Store) Checkpoint(dir string) (replication.Position, error) {
 
 // Restore replaces the content by the checkpoint in dir, which is moved away.
 // The move is one rename of a complete folder; finishRestore completes it after a crash.
+// A checkpoint that fails VerifyCheckpoint replaces nothing: the error matches ErrDamaged and the store goes on.
 // If the new content cannot be opened, as on a full disk, reads see the old one and the next Apply tries again.
 func (s *Store) Restore(dir string) error {
+	if _, err := verifyCheckpoint(context.Background(), s.cfg.FS, dir); err != nil {
+		return fmt.Errorf("verify checkpoint: %w", err)
+	}
 	if err := s.stage(dir); err != nil {
 		return fmt.Errorf("move checkpoint: %w", err)
 	}
@@ -345,6 +349,9 @@ func (s *Store) stage(dir string) error {
 		}
 	}
 	if err := (folder{s.cfg.FS, dir}).removePages(); err != nil { // only what this replica has derived is trusted
+		return err
+	}
+	if err := (folder{s.cfg.FS, dir}).sync(); err != nil {
 		return err
 	}
 	return s.cfg.FS.Rename(dir, s.incoming())
@@ -380,13 +387,18 @@ func (s *Store) finishRestore() error {
 	if _, err := s.cfg.FS.Stat(s.incoming()); err != nil {
 		return nil // nothing to finish
 	}
+	// Without a sync between them, a power failure could keep the removal and lose the rename before it.
+	above := folder{s.cfg.FS, filepath.Dir(s.incoming())}
+	if err := above.sync(); err != nil {
+		return fmt.Errorf("move checkpoint in: %w", err)
+	}
 	if err := s.cfg.FS.RemoveAll(s.cfg.Dir); err != nil {
 		return fmt.Errorf("remove old store: %w", err)
 	}
 	if err := s.cfg.FS.Rename(s.incoming(), s.cfg.Dir); err != nil {
 		return fmt.Errorf("move checkpoint in: %w", err)
 	}
-	return nil
+	return above.sync()
 }
 
 // Hash gives a digest of everything the copy holds, equal on two copies at the

@@ -108,6 +108,7 @@ var exceptions = map[[2]string]string{
 	{"cypher", "cypher/exec"}:           "the engine is the front of the whole folder",
 	{"cypher/cyphertest", "graphstore"}: "tests of the language run on the real store",
 	{"queryapi", "bolt"}:                "both doors speak to one backend, whose words bolt declares",
+	{"replication", "internal/durable"}: "an archive verifies the tables that it carries",
 	{"telemetry", "replication"}:        "spans name the entries they follow",
 }
 
