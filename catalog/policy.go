@@ -55,6 +55,12 @@ func (p Policy) Allows(region string) bool {
 	return len(p.AllowedRegions) == 0 || slices.Contains(p.AllowedRegions, region)
 }
 
+// Excludes reports whether a server is in a region that a database does not allow.
+func (s *State) Excludes(d *Database, server string) bool {
+	srv := s.Servers[server]
+	return srv != nil && !d.Policy.Allows(srv.Region)
+}
+
 // PolicyError says what the cluster lacks to satisfy the policy of a database.
 type PolicyError struct{ Missing string }
 

@@ -50,6 +50,28 @@ func (g *Group) Members() []string {
 	return out
 }
 
+// CommittedMembers gives the members once their configuration is committed and a quorum has confirmed this leader.
+// Members may give a configuration that never commits, on which nothing must be deleted.
+func (g *Group) CommittedMembers(ctx context.Context) ([]string, error) {
+	term, ready := g.LeaderReady()
+	if !ready {
+		return nil, ErrNotLeader
+	}
+	members := g.Members() // raft logs a configuration before it adopts it, so the index is of this or a later one
+	index, err := g.membersIndex()
+	switch {
+	case err != nil:
+		return nil, err
+	case index > g.raft.CommitIndex():
+		return nil, fmt.Errorf("%w: a change of the members is not committed", ErrNotLeader)
+	case g.cfg.Term != nil && !g.Alone():
+		if err := g.Confirm(ctx, term); err != nil {
+			return nil, err
+		}
+	}
+	return members, nil
+}
+
 // change makes one change of the members, which names those it starts from, so that
 // one made meanwhile refuses it.
 func (g *Group) change(what string, make func(basis uint64) raft.Future) error {

@@ -61,6 +61,7 @@ var places = []place{
 	{"node/internal/seedsource", 6, 0},
 	{"node/internal/consistency", 6, 0},
 	{"node/internal/contention", 6, 0},
+	{"node/internal/lifecycle", 6, 0},
 	{"node/internal/peererr", 6, 1},
 	{"node/internal/failure", 6, 10},
 	{"node/internal/observe", 6, 20},

@@ -21,6 +21,7 @@ import (
 	"graticule/internal/room"
 	"graticule/node/internal/contention"
 	"graticule/node/internal/failure"
+	"graticule/node/internal/lifecycle"
 	"graticule/node/internal/local"
 	"graticule/node/internal/observe"
 	"graticule/node/internal/peer"
@@ -106,26 +107,12 @@ func (n *Set) Open(ctx context.Context, group *errgroup.Group, work context.Cont
 	group.Go(func() error { n.placeLeaders(work); return nil })
 	placing, stop := context.WithCancel(work)
 	done := make(chan struct{})
-	s, changed := n.Catalog.State()
-	soon := n.reconcile(placing, s)
+	changed := n.reconciler.startAll(placing)
+	n.reconciler.workers.Wait()
 	group.Go(func() error {
 		defer close(done)
-		for {
-			var again <-chan time.Time
-			if soon {
-				again = time.After(local.LookAgain)
-			}
-			select {
-			case <-placing.Done():
-				return nil
-			case <-changed:
-			case <-again:
-			case <-n.quarantined:
-			case <-n.preloaded:
-			}
-			s, changed = n.Catalog.State()
-			soon = n.reconcile(placing, s)
-		}
+		n.reconciler.run(placing, changed)
+		return nil
 	})
 	return func() {
 		stop()
@@ -134,7 +121,7 @@ func (n *Set) Open(ctx context.Context, group *errgroup.Group, work context.Cont
 	}, nil
 }
 
-func (n *Set) openDatabase(ctx context.Context, def catalog.Database, preloaded bool) (*Replica, error) {
+func (n *Set) openDatabase(ctx context.Context, def catalog.Database, role string, preloaded bool) (*Replica, error) {
 	origin, err := local.OriginOf(n.ID)
 	if err != nil {
 		return nil, err
@@ -166,10 +153,7 @@ func (n *Set) openDatabase(ctx context.Context, def catalog.Database, preloaded 
 	if err != nil {
 		return nil, err
 	}
-	d := &Replica{n: n, anew: damaged, Def: def, role: def.Role(n.ID), Store: store, since: time.Now(), origin: origin}
-	if d.role == "" { // it was a primary, and leaves when the others have taken over
-		d.role = "primary"
-	}
+	d := &Replica{n: n, anew: damaged, Def: def, role: role, Store: store, since: time.Now(), origin: origin}
 	d.IDs = graphstore.NewLeasedIDs(d.lease)
 	ctx, d.stop = context.WithCancel(ctx)
 	d.Life = ctx
@@ -453,7 +437,8 @@ func (d *Replica) commitThere(ctx context.Context, leader string, c *graphstore.
 // Init prepares an empty set.
 func (n *Set) Init() {
 	n.databases, n.closing, n.unopened = map[string]*Replica{}, map[string]Status{}, map[string]string{}
-	n.preloaded = make(chan struct{}, 1)
+	n.preloaded, n.wakeup = make(chan struct{}, 1), make(chan struct{}, 1)
+	n.reconciler, n.obstacles = newReconciler(n), map[string]lifecycle.Obstacle{}
 	n.roomed, n.quarantined = make(chan struct{}, 1), make(chan struct{}, 1)
 }
 

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 
 	"graticule/commit"
-	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
 	"graticule/node/internal/peerauth"
 	"graticule/replication"
@@ -46,14 +45,9 @@ func (n *Set) Register(ops peer.Operations) {
 
 func (n *Set) opStatus(context.Context, peer.Request) (any, error) { return n.LocalStatus(), nil }
 
-func (n *Set) opMembers(_ context.Context, req peer.Request) (any, error) {
-	if g := n.System.Group(); req.Database == local.SystemGroup && g != nil {
-		if _, ready := g.LeaderReady(); ready {
-			return g.Members(), nil
-		}
-	}
-	if d := n.Get(req.Database); d != nil && d.LeadsHere() {
-		return d.Group.Members(), nil
+func (n *Set) opMembers(ctx context.Context, req peer.Request) (any, error) {
+	if g := n.Group(req.Database); g != nil {
+		return g.CommittedMembers(ctx)
 	}
 	return nil, consensus.ErrNotLeader
 }

@@ -2,7 +2,6 @@ package replica
 
 import (
 	"context"
-	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -48,11 +47,4 @@ func TestACopyThatStaysBehindHoldsBackNoAnswer(t *testing.T) {
 			t.Errorf("the answer is %v after %v", err, time.Since(began))
 		}
 	})
-}
-
-func TestMembersThatAreAwayLeaveFirst(t *testing.T) {
-	// Five members of which two are away: were one that is there to leave first, two of four would be left.
-	if got := awayFirst([]string{"a", "b", "c", "d", "e"}, []string{"d", "b"}); !slices.Equal(got, []string{"b", "d", "a", "c", "e"}) {
-		t.Errorf("they leave as %v", got)
-	}
 }

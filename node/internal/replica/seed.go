@@ -79,7 +79,7 @@ func (n *Set) removeOldSeeds(s *catalog.State) {
 	}
 	for _, e := range all {
 		if info, err := os.Stat(n.seedPath(e.Name())); err == nil && s.ByID(e.Name()).ID == "" && time.Since(info.ModTime()) > seedKept {
-			n.removeFiles(e.Name())
+			_ = n.removeFiles(e.Name()) // the next pass tries again
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"graticule/graphstore"
+	"graticule/node/internal/lifecycle"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
 	"graticule/replication/consensus"
@@ -24,12 +25,15 @@ type Set struct {
 	stopped        sync.Map      // why replicas stopped applying their log, by database id: error
 	quarantined    chan struct{} // signals a new entry of stopped
 	preloaded      chan struct{} // signals that a replica has finished preloading
-	givenUp        sync.Map      // ids of databases whose files here may be replaced when they cannot be opened
+	wakeup         chan struct{} // asks the reconciler for a pass
+	reconciler     *reconciler
+	givenUp        sync.Map // ids of databases whose files here may be replaced when they cannot be opened
 
 	mu        sync.Mutex
 	databases map[string]*Replica // by id
 	closing   map[string]Status
-	unopened  map[string]string // why copies that should be open are not, by id
+	unopened  map[string]string             // why copies that should be open are not, by id
+	obstacles map[string]lifecycle.Obstacle // why replicas are not as desired, by id
 }
 
 // Deps is what a Set needs from the rest of the server. It is set once, before first use.

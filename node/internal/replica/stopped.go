@@ -2,7 +2,6 @@ package replica
 
 import (
 	"context"
-	"fmt"
 
 	"graticule/catalog"
 	"graticule/node/internal/peer"
@@ -17,24 +16,6 @@ func (n *Set) quarantine(def catalog.Database, cause error) {
 	case n.quarantined <- struct{}{}:
 	default:
 	}
-}
-
-// keepQuarantined closes a stopped replica and tells whether it has to stay closed. Reopening it would load the whole
-// store only to meet the same entry, so that waits for an administrator.
-func (n *Set) keepQuarantined(def *catalog.Database) bool {
-	cause, stopped := n.stopped.Load(def.ID)
-	if !stopped {
-		return false
-	}
-	n.closeCopy(def.ID)
-	if def.Offline || def.Role(n.ID) == "" {
-		n.stopped.Delete(def.ID)
-		return false
-	}
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.unopened[def.ID] = fmt.Sprint(cause)
-	return true
 }
 
 func (n *Set) opReopenReplica(_ context.Context, req peer.Request) (any, error) {
