@@ -47,7 +47,7 @@ func (n *RPC) Call(ctx context.Context, server string, req Request, out any) err
 func (n *RPC) CallLong(ctx context.Context, server string, req Request, out any) error {
 	m, ok := n.Members.Topology().Member(server)
 	if !ok {
-		return fmt.Errorf("%w: server %s is not known", failure.ErrNoAnswer, server)
+		return fmt.Errorf("%w: server %s is not known", failure.ErrNotAsked, server)
 	}
 	b, err := json.Marshal(req)
 	if err != nil {

@@ -42,40 +42,80 @@ func (n *Database) Submit(ctx context.Context, c catalog.Command) (uint64, error
 		return 0, err
 	}
 	c.Token = local.NewUUID() // one that was applied, and whose answer was lost, may be sent again
-	var last error
+	return submit(ctx, func() (uint64, error) { return n.proposeChange(ctx, c) })
+}
+
+// A command is sent this often while there is no leader.
+const (
+	submitAttempts = 40
+	submitPause    = 100 * time.Millisecond
+)
+
+// submit repeats a proposal until a leader answers. Once an attempt may have reached a log, any failure is
+// consensus.ErrOutcomeUnknown, unless it is final.
+func submit(ctx context.Context, propose func() (uint64, error)) (index uint64, err error) {
 	unknown := false
-	for range 40 {
-		index, err := n.proposeChange(ctx, c)
-		switch {
-		case err == nil:
-			return index, nil
-		case errors.Is(err, consensus.ErrOutcomeUnknown), errors.Is(err, failure.ErrNoAnswer) && !errors.Is(err, failure.ErrNotAsked):
-			unknown = true
-		case !errors.Is(err, consensus.ErrNotLeader) && !errors.Is(err, failure.ErrNotAsked):
-			return 0, err
+	for range submitAttempts {
+		index, err = propose()
+		if err == nil || final(err) {
+			return index, err
 		}
-		if last = err; !local.Sleep(ctx, 100*time.Millisecond) {
-			return 0, context.Cause(ctx)
+		unknown = unknown || inDoubt(err)
+		if !inDoubt(err) && !noLeader(err) {
+			break
+		}
+		if !local.Sleep(ctx, submitPause) {
+			err = context.Cause(ctx)
+			break
 		}
 	}
 	if unknown {
-		return 0, fmt.Errorf("%w: %v", consensus.ErrOutcomeUnknown, last)
+		return 0, fmt.Errorf("%w: %v", consensus.ErrOutcomeUnknown, err)
 	}
-	return 0, last
+	return 0, err
+}
+
+// inDoubt reports whether a proposal that failed may take effect all the same.
+func inDoubt(err error) bool {
+	return errors.Is(err, consensus.ErrOutcomeUnknown) ||
+		errors.Is(err, failure.ErrNoAnswer) && !errors.Is(err, failure.ErrNotAsked)
+}
+
+// final reports whether a refusal holds for earlier attempts too: the catalog applies a command once, and never one
+// whose basis is outdated.
+func final(err error) bool {
+	return errors.Is(err, catalog.ErrChanged) || errors.Is(err, catalog.ErrServerDropped)
+}
+
+func noLeader(err error) bool {
+	return errors.Is(err, consensus.ErrNotLeader) || errors.Is(err, failure.ErrNotAsked)
 }
 
 func (n *Database) proposeChange(ctx context.Context, c catalog.Command) (uint64, error) {
 	if g := n.Group(); g != nil && g.IsLeader() {
 		return n.proposeHere(ctx, g, c.Encode())
 	}
-	for _, id := range n.LeaderCandidates() {
-		var index uint64
-		err := n.Peers.Call(ctx, id, peer.Request{Op: "change", Payload: c.Encode()}, &index)
-		if err == nil || !(errors.Is(err, consensus.ErrNotLeader) || errors.Is(err, failure.ErrNoAnswer)) {
+	return askInTurn(n.LeaderCandidates(), func(id string) (index uint64, err error) {
+		err = n.Peers.Call(ctx, id, peer.Request{Op: "change", Payload: c.Encode()}, &index)
+		return index, err
+	})
+}
+
+// askInTurn offers a proposal to the candidates until one takes it. One that got it and did not answer may have led.
+func askInTurn(candidates []string, ask func(id string) (uint64, error)) (uint64, error) {
+	failed := consensus.ErrNotLeader
+	for _, id := range candidates {
+		switch index, err := ask(id); {
+		case inDoubt(err):
+			failed = err
+		case noLeader(err):
+		case err != nil && inDoubt(failed) && !final(err):
+			return 0, failed
+		default:
 			return index, err
 		}
 	}
-	return 0, consensus.ErrNotLeader
+	return 0, failed
 }
 
 func (n *Database) proposeHere(ctx context.Context, g *consensus.Group, payload []byte) (uint64, error) {
