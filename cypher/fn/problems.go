@@ -70,11 +70,13 @@ var fieldNames = map[string]string{
 
 // NoField is the error of a part that a temporal value does not have.
 func NoField(v graph.Value, name string) error {
+	written := name
+	name = temporal.FieldName(name)
 	field := fieldNames[name]
 	text := temporal.Format(v)
 	switch {
 	case v.Kind() == graph.KindDuration:
-		return noComponent(name, "DURATION", "No such field: %s", name)
+		return noComponent(written, "DURATION", "No such field: %s", written)
 	case name == "epochSeconds" || name == "epochMillis":
 		return noComponent(name, text, "Epoch not supported.")
 	case name == "timezone" && v.Kind() == graph.KindDate:
@@ -82,7 +84,7 @@ func NoField(v graph.Value, name string) error {
 	case name == "timezone" || name == "offset" || name == "offsetMinutes" || name == "offsetSeconds":
 		return noComponent(zoned, text, "Cannot get the offset of: %s", text)
 	case field == "":
-		return noComponent(name, "temporal", "No such field: %s", name)
+		return noComponent(written, "temporal", "No such field: %s", written)
 	}
 	return status.New(status.TypeError, "", "Unsupported field: %s", field).With("22000", status.Because("22N11", "Invalid argument: cannot process '%s'.", field))
 }

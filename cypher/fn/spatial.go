@@ -3,6 +3,7 @@ package fn
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"graticule/graph"
@@ -80,7 +81,13 @@ func point(c *Context, a []graph.Value) (graph.Value, error) {
 			return graph.Null, nil
 		}
 	}
-	for _, k := range []string{"x", "y", "z", "longitude", "latitude", "height", "crs", "srid"} {
+	if a[0].Kind() == graph.KindMap { // the properties of an entity do not ignore case
+		var err error
+		if m, err = pointFields(m); err != nil {
+			return graph.Null, err
+		}
+	}
+	for _, k := range pointKeys {
 		v, ok := m.Get(k)
 		text := k == "crs"
 		if ok && (text && v.Kind() != graph.KindString || !text && !v.IsNumber()) {
@@ -143,6 +150,28 @@ func point(c *Context, a []graph.Value) (graph.Value, error) {
 	return checkPoint(p)
 }
 
+var pointKeys = []string{"x", "y", "z", "longitude", "latitude", "height", "crs", "srid"}
+
+// pointFields returns the keys of a map that describe a point, in lower case.
+func pointFields(m *graph.Map) (*graph.Map, error) {
+	if !slices.ContainsFunc(m.Keys(), func(key string) bool { return !slices.Contains(pointKeys, key) }) {
+		return m, nil
+	}
+	out := graph.NewMap(m.Len())
+	for i := range m.Len() {
+		key, v := m.At(i)
+		if key = lower(key); !slices.Contains(pointKeys, key) {
+			continue
+		}
+		if _, twice := out.Get(key); twice {
+			return nil, status.New(status.ArgumentError, "", "Duplicate field '%s' is not allowed.", key).
+				With("22007", status.Because("22N12", "Invalid argument: cannot process '%s'.", key))
+		}
+		out.Put(key, v)
+	}
+	return out, nil
+}
+
 // crsOf gives the number of the system that crs or srid names, 0 when neither does.
 func crsOf(m *graph.Map, geo bool) (int, error) {
 	crs, named := m.Get("crs")
@@ -194,7 +223,8 @@ func checkPoint(p graph.Point) (graph.Value, error) {
 
 // PointComponent gives a named part of a point.
 func PointComponent(p graph.Point, name string) (graph.Value, error) {
-	switch name {
+	written := name
+	switch name = lower(name); name {
 	case "x":
 		return graph.Float(p.X), nil
 	case "y":
@@ -222,6 +252,7 @@ func PointComponent(p graph.Point, name string) (graph.Value, error) {
 	case "crs":
 		return graph.String(CRSNames[p.SRID]), nil
 	}
+	name = written
 	e := status.New(status.ArgumentError, "50N42", "No such field: %s", name)
 	e.In25 = func() *status.Error {
 		return e.With("22N11", status.Because("22N04", "Invalid input '%s' for coordinate. Expected 'x', 'y', 'z', 'longitude', 'latitude', 'height', 'crs' or 'srid'.", name)).

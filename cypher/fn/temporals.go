@@ -142,8 +142,10 @@ func instant(c *Context, kind graph.Kind, a []graph.Value) (graph.Value, error) 
 	case graph.KindString:
 		return moved(temporal.Parse(kind, v.AsString(), zone, named))
 	case graph.KindMap:
-		if z, ok := v.AsMap().Get("timezone"); ok && v.AsMap().Len() == 1 && z.Kind() == graph.KindString {
-			return now(c, kind, []graph.Value{z}, c.Statement)
+		if v.AsMap().Len() == 1 {
+			if key, z := v.AsMap().At(0); temporal.FieldName(key) == "timezone" && z.Kind() == graph.KindString {
+				return now(c, kind, []graph.Value{z}, c.Statement)
+			}
 		}
 		return moved(temporal.FromMap(kind, v.AsMap(), zone, named))
 	default:
@@ -262,6 +264,12 @@ func duration(_ *Context, a []graph.Value) (graph.Value, error) {
 		parts, given := temporal.Parts{}, false
 		for i := range v.AsMap().Len() {
 			k, x := v.AsMap().At(i)
+			if name := lower(k); name != k && new(temporal.Parts).Set(name, 0) {
+				if _, shadowed := v.AsMap().Get(name); shadowed { // the documented spelling wins
+					continue
+				}
+				k = name
+			}
 			if x.IsNull() && parts.Set(k, 0) {
 				continue
 			}

@@ -164,6 +164,10 @@ func FromMap(kind graph.Kind, m *graph.Map, loc *time.Location, named bool) (gra
 			return v, nil
 		}
 	}
+	m, err := respelled(m)
+	if err != nil {
+		return graph.Null, err
+	}
 	if err := checkFields(kind, m); err != nil {
 		return graph.Null, err
 	}
@@ -226,7 +230,6 @@ func FromMap(kind graph.Kind, m *graph.Map, loc *time.Location, named bool) (gra
 	wantsDate := kind != graph.KindTime && kind != graph.KindLocalTime
 	wantsTime := kind != graph.KindDate
 	days, nanos := start.days, start.nanos
-	var err error
 	if f.err != nil {
 		return graph.Null, f.err
 	}

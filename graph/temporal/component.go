@@ -5,7 +5,15 @@ import (
 )
 
 // Component gives a named part of a temporal value or duration, ok=false when it has none of that name.
+// Names ignore case.
 func Component(v graph.Value, name string) (graph.Value, bool) {
+	if part, ok := component(v, name); ok {
+		return part, true
+	}
+	return component(v, FieldName(name))
+}
+
+func component(v graph.Value, name string) (graph.Value, bool) {
 	var days, nanos int64
 	hasDate, hasTime := false, false
 	switch v.Kind() {

@@ -41,12 +41,18 @@ func Truncate(kind graph.Kind, unit string, v graph.Value, more *graph.Map, loc 
 	default:
 		days, nanos = first(low, days), 0
 	}
+	// Neo4j gives two fields a special meaning here, but only in their documented spelling.
+	written := &fields{m: more}
+	more, err := respelled(more)
+	if err != nil {
+		return graph.Null, err
+	}
 	if err := checkFields(kind, more); err != nil {
 		return graph.Null, err
 	}
 	f := &fields{kind: kind, m: more}
 	// Smaller parts of the second add to the ones that were kept.
-	if low == "millisecond" && (f.has("microsecond") || f.has("nanosecond")) || low == "microsecond" && f.has("nanosecond") {
+	if low == "millisecond" && (written.has("microsecond") || written.has("nanosecond")) || low == "microsecond" && written.has("nanosecond") {
 		add, err := f.subsecond(0)
 		if err != nil {
 			return graph.Null, err
@@ -60,7 +66,6 @@ func Truncate(kind graph.Kind, unit string, v graph.Value, more *graph.Map, loc 
 		}
 		f.m = rest
 	}
-	var err error
 	if wantsDate {
 		if days, err = f.date(days, true); err != nil {
 			return graph.Null, err
@@ -82,6 +87,9 @@ func Truncate(kind graph.Kind, unit string, v graph.Value, more *graph.Map, loc 
 	} else if ok && z.Kind() == graph.KindString {
 		if own, named, err = Zone(z.AsString()); err != nil {
 			return graph.Null, err
+		}
+		if zoned && !written.has("timezone") { // as in a constructor, the instant stays
+			return assemble(kind, days, nanos, had, true, own, named, At(own, named, 0), own, named)
 		}
 		loc, zoned = own, false
 	}
