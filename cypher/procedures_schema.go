@@ -253,6 +253,8 @@ func storedType(v graph.Value) string {
 		return "Point"
 	case graph.KindBytes:
 		return "ByteArray"
+	case graph.KindVector, graph.KindUUID: // which Cypher 5 has no names for
+		return fn.TypeText(v)
 	case graph.KindList:
 		if vs := v.AsList(); len(vs) > 0 {
 			return storedType(vs[0]) + "Array"

@@ -2,7 +2,6 @@ package graph
 
 import (
 	"cmp"
-	"crypto/sha256"
 	"encoding/binary"
 	"math"
 	"slices"
@@ -18,6 +17,9 @@ func Equal(a, b Value) Value {
 		return Bool(equalNumbers(a, b))
 	}
 	if a.kind != b.kind {
+		if a.isSequence() && b.isSequence() && a.n == b.n {
+			return allEqual(int(a.n), func(i int) Value { return Equal(a.element(i), b.element(i)) })
+		}
 		return False
 	}
 	switch a.kind {
@@ -132,6 +134,13 @@ func ordered(a, b Value, step func()) (c int, known bool) {
 	switch {
 	case a.IsNumber() && b.IsNumber():
 		return compareNumbers(a, b), !math.IsNaN(a.Number()) && !math.IsNaN(b.Number())
+	case a.isSequence() && b.isSequence():
+		for i := range int(min(a.n, b.n)) {
+			if c, known = ordered(a.element(i), b.element(i), step); c != 0 || !known {
+				return c, known
+			}
+		}
+		return cmp.Compare(a.n, b.n), true
 	case a.kind != b.kind:
 		return 0, false
 	}
@@ -140,14 +149,6 @@ func ordered(a, b Value, step func()) (c int, known bool) {
 		return 0, false
 	case KindPoint, KindDuration:
 		return 0, Equal(a, b).IsTrue()
-	case KindList:
-		x, y := a.AsList(), b.AsList()
-		for i := range min(len(x), len(y)) {
-			if c, known = ordered(x[i], y[i], step); c != 0 || !known {
-				return c, known
-			}
-		}
-		return cmp.Compare(len(x), len(y)), true
 	case KindMap: // by size, then by keys, then value by value in the order of the keys
 		x, y := a.AsMap(), b.AsMap()
 		keys, c := compareKeys(x, y)
@@ -169,7 +170,7 @@ func ordered(a, b Value, step func()) (c int, known bool) {
 // orderRank is the place of a kind in Cypher's order of values.
 var orderRank = [...]int8{
 	KindMap: 1, KindNode: 2, KindRel: 3, KindList: 4, KindPath: 5, KindVector: 6, KindPoint: 7, KindDateTime: 8, KindLocalDateTime: 9, KindDate: 10,
-	KindTime: 11, KindLocalTime: 12, KindDuration: 13, KindString: 14, KindBytes: 15, KindBool: 16, KindUUID: 17, KindInt: 18, KindFloat: 18, KindNull: 19,
+	KindTime: 11, KindLocalTime: 12, KindDuration: 13, KindString: 14, KindBytes: 4, KindBool: 16, KindUUID: 17, KindInt: 18, KindFloat: 18, KindNull: 19,
 }
 
 // Head gives a number that never contradicts Compare: where the heads of two
@@ -220,12 +221,10 @@ func Compare(a, b Value) int {
 		return compareNumbers(a, b)
 	case KindString:
 		return strings.Compare(a.AsString(), b.AsString())
-	case KindBytes:
-		return strings.Compare(string(a.AsBytes()), string(b.AsBytes()))
 	case KindNode, KindRel:
 		return cmp.Compare(a.n, b.n)
-	case KindList:
-		return slices.CompareFunc(a.AsList(), b.AsList(), Compare)
+	case KindList, KindBytes:
+		return compareSequences(a, b)
 	case KindVector:
 		return cmp.Or(cmp.Compare(a.n, b.n), cmp.Compare(a.aux, b.aux), slices.CompareFunc(a.Coordinates(), b.Coordinates(), Compare))
 	case KindUUID:
@@ -332,21 +331,17 @@ func compareMaps(a, b *Map) int {
 // these are the SHA-256 of what they would be.
 func AppendKey(dst []byte, v Value) []byte {
 	v = AsWhole(v)
-	kind := v.kind
-	if v.Size() > keyWhole && kind != KindVector {
-		return appendDigest(dst, v)
-	}
-	dst = append(dst, byte(kind))
-	switch kind {
-	case KindNull:
+	switch v.kind {
 	case KindString, KindBytes:
-		dst = binary.AppendUvarint(dst, v.n)
-		return append(dst, v.AsBytes()...)
+		return appendBytesKey(dst, v.kind, v.AsBytes())
 	case KindList:
-		dst = binary.AppendUvarint(dst, v.n)
-		for _, e := range v.AsList() {
-			dst = AppendKey(dst, e)
-		}
+		return appendListKey(dst, v)
+	case KindMap:
+		return appendMapKey(dst, v.AsMap())
+	}
+	dst = append(dst, byte(v.kind))
+	switch v.kind {
+	case KindNull:
 	case KindVector:
 		dst = binary.AppendVarint(binary.AppendUvarint(dst, v.n), int64(v.aux))
 		for _, e := range v.Coordinates() {
@@ -355,15 +350,6 @@ func AppendKey(dst []byte, v Value) []byte {
 	case KindUUID:
 		most, least := v.AsUUID()
 		return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(dst, most), least)
-	case KindMap:
-		m := v.AsMap()
-		keys := slices.Clone(m.Keys())
-		slices.Sort(keys)
-		dst = binary.AppendUvarint(dst, uint64(len(keys)))
-		for _, k := range keys {
-			w, _ := m.Get(k)
-			dst = AppendKey(AppendKey(dst, String(k)), w)
-		}
 	case KindPath:
 		p := v.AsPath()
 		dst = binary.AppendUvarint(dst, uint64(len(p.Rels)))
@@ -393,39 +379,6 @@ func AppendKey(dst []byte, v Value) []byte {
 		return binary.BigEndian.AppendUint32(dst, uint32(v.aux))
 	}
 	return dst
-}
-
-// keyWhole is the size in bytes up to which a value is in its key as a whole.
-const keyWhole = 64 << 10
-
-// appendDigest appends the key of a large STRING, byte array, LIST or MAP. It needs
-// little memory, however much the value shares.
-func appendDigest(dst []byte, v Value) []byte {
-	h := sha256.New()
-	var b []byte
-	add := func(v Value) {
-		if b = AppendKey(b, v); len(b) > keyWhole {
-			h.Write(b)
-			b = b[:0]
-		}
-	}
-	switch v.kind {
-	case KindList:
-		for _, e := range v.AsList() {
-			add(e)
-		}
-	case KindMap:
-		m := v.AsMap()
-		for _, k := range slices.Sorted(slices.Values(m.Keys())) {
-			w, _ := m.Get(k)
-			add(String(k))
-			add(w)
-		}
-	default:
-		h.Write(v.AsBytes())
-	}
-	h.Write(b)
-	return h.Sum(append(dst, byte(v.kind)|0x80))
 }
 
 var kindNames = [...]string{"NULL", "BOOLEAN", "INTEGER", "FLOAT", "STRING", "BYTES", "LIST", "MAP", "NODE", "RELATIONSHIP", "PATH", "DATE", "LOCAL TIME", "ZONED TIME", "LOCAL DATETIME", "ZONED DATETIME", "DURATION", "POINT", "VECTOR", "UUID"}

@@ -197,6 +197,9 @@ func typeMatches(v graph.Value, text string) bool {
 			}
 			continue
 		}
+		if v.Kind() == graph.KindBytes && t == "LIST<INTEGER NOT NULL>" {
+			return true
+		}
 		if kindTypes[v.Kind()] == t || v.Kind() == graph.KindVector && valueType(v) == t {
 			return true
 		}

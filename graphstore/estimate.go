@@ -215,6 +215,7 @@ func (tx *Tx) IndexOrder(id graph.IndexID) (entries int64, sorted bool) {
 var unlikeOrderBy = []rangeBounds{
 	{string([]byte{orderPoint}), string([]byte{orderPoint + 1})},
 	{string([]byte{orderDuration}), string([]byte{orderList + 1})},
+	{string([]byte{orderBytes}), string([]byte{orderBytes + 1})},
 	{string([]byte{orderNumber}), string(appendOrder(nil, graph.Float(math.Inf(-1))))}, // NaN with a sign
 	{string([]byte{orderUUID}), ""},
 }

@@ -126,6 +126,9 @@ func successor(s string) string {
 
 // seek collects the ids in range, in value order, into a cursor's buffer.
 func (r *rangeSet) seek(q graph.RangeQuery) idCursor {
+	if isSequence(q.Low) || isSequence(q.High) || slices.ContainsFunc(q.Equal, isSequence) {
+		return r.seekSequences(q)
+	}
 	c := &indexCursor{tree: &r.tree, descending: q.Descending}
 	var ok bool
 	if c.bounds, ok = boundsOf(q); !ok {
@@ -181,15 +184,8 @@ func (c *indexCursor) previous(buf []uint64) int {
 
 // exactly gives the ids whose properties equal values, at most limit.
 func (r *rangeSet) exactly(values []graph.Value, limit int) []uint64 {
-	b := make([]byte, 0, keyRoom)
-	for _, v := range values {
-		n := len(b)
-		if b = appendOrder(b, v); len(b) == n {
-			return nil
-		}
-	}
 	var out []uint64
-	r.each(string(b), func(id uint64) bool {
+	r.eachEqual(values, func(id uint64) bool {
 		out = append(out, id)
 		return len(out) < limit
 	})

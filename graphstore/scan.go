@@ -101,7 +101,7 @@ func (tx *Tx) readRange(x *index, q graph.RangeQuery) {
 	for _, l := range x.labels {
 		for i, k := range x.keys {
 			if exact {
-				tx.fp.read(mix(fpValue, hashes[l], tx.keyHash(k), valueHash(q.Equal[i])))
+				tx.readValue(hashes[l], k, q.Equal[i])
 			} else {
 				tx.fp.read(mix(fpKey, hashes[l], tx.keyHash(k)))
 			}
@@ -162,15 +162,12 @@ func (tx *Tx) FindNodes(labels []graph.LabelID, keys []graph.KeyID, values []gra
 	tx.readPredicate(labels, keys, values)
 	if x := tx.indexFor(labels, keys); x != nil {
 		tx.uses(x.def.ID)
-		key := make([]byte, 0, keyRoom)
+		indexed := make([]graph.Value, 0, 4)
 		for _, k := range x.keys {
-			n := len(key)
-			if key = appendOrder(key, values[slices.Index(keys, k)]); len(key) == n {
-				return out, nil
-			}
+			indexed = append(indexed, values[slices.Index(keys, k)])
 		}
 		covered := len(labels) == 1 && len(keys) == len(x.keys)
-		x.body.(*rangeSet).each(string(key), func(id uint64) bool {
+		x.body.(*rangeSet).eachEqual(indexed, func(id uint64) bool {
 			if covered || tx.state.matches(tx.state.nodes.having(id, keys), labels, keys, values) {
 				out = append(out, graph.NodeID(id))
 			}
@@ -226,7 +223,7 @@ func (tx *Tx) readPredicate(labels []graph.LabelID, keys []graph.KeyID, values [
 			tx.fp.read(mix(fpLabel, l))
 		}
 		for i, k := range keys {
-			tx.fp.read(mix(fpValue, l, tx.keyHash(k), valueHash(values[i])))
+			tx.readValue(l, k, values[i])
 		}
 	}
 }

@@ -188,6 +188,8 @@ func sameValue(a, b graph.Value) bool {
 		return a.AsString() == b.AsString()
 	case a.IsNull() || b.IsNull():
 		return false
+	case a.Kind() == graph.KindBytes || b.Kind() == graph.KindBytes:
+		return graph.Equal(a, b).IsTrue()
 	}
 	return string(appendOrder(nil, a)) == string(appendOrder(nil, b))
 }

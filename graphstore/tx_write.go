@@ -224,6 +224,9 @@ func (tx *Tx) takeValues(d graph.Constraint, tokenHash, id uint64, entity row) e
 		}
 		h := mix(fpValue, tokenHash, tx.keyHash(k), valueHash(entity.prop(k)))
 		reads = append(reads, h)
+		if other := otherKey(entity.prop(k)); other != nil {
+			reads = append(reads, mix(fpValue, tokenHash, tx.keyHash(k), keyDigest(other)))
+		}
 		lock = mix(lock, h)
 	}
 	for _, h := range reads {
