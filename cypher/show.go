@@ -141,7 +141,8 @@ func (p *Prepared) showColumns(cmd ast.Command, env Env) []ShowColumn {
 func (p *Prepared) showRows(ctx context.Context, cmd ast.Command, env Env) ([]ShowColumn, [][]graph.Value, error) {
 	if s, ok := cmd.(*ast.Show); ok {
 		if columns, rows := p.showGraph(s, env); columns != nil {
-			return columns, rows, nil
+			rows, err := p.withRights(s, env, columns, rows)
+			return columns, rows, err
 		}
 	}
 	if env.Commands == nil {

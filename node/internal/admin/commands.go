@@ -131,6 +131,11 @@ func (c *commander) Show(ctx context.Context, cmd ast.Command, params *graph.Map
 	return nil, nil, status.New(status.UnsupportedOperation, "51N26", "This command is not available.")
 }
 
+// RoutineRights tells who may execute procedures and functions.
+func (c *commander) RoutineRights(user string) (func(cypher.Routine) cypher.RoutineRights, error) {
+	return c.t.Grants().RoutineRights(user)
+}
+
 // name gives a name of a command that may be a parameter.
 func name(t ast.Text, params *graph.Map) string {
 	if t.Parameter != "" {
