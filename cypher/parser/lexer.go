@@ -81,7 +81,7 @@ func (l *lexer) skipSpace() error {
 		case c == ' ' || c == '\n' || c == '\t' || c == '\r' || c == '\f' || c == '\v' || (c >= 0x1c && c <= 0x1f):
 			l.pos++
 		case c == '/' && strings.HasPrefix(l.src[l.pos:], "//"):
-			if i := strings.IndexByte(l.src[l.pos:], '\n'); i >= 0 {
+			if i := strings.IndexAny(l.src[l.pos:], "\r\n"); i >= 0 {
 				l.pos += i
 			} else {
 				l.pos = len(l.src)

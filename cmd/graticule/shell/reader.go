@@ -97,7 +97,7 @@ func (p *splitter) next(r rune) *statement {
 		}
 	case inLineComment:
 		p.text.WriteRune(r)
-		if r == '\n' {
+		if endsLine(r) {
 			p.state = p.outside()
 		}
 	case inBlockComment:
@@ -106,7 +106,7 @@ func (p *splitter) next(r rune) *statement {
 			p.state, p.last = p.outside(), 0
 		}
 	case inCommand:
-		if r == '\n' {
+		if endsLine(r) {
 			return p.finish(true)
 		}
 		p.text.WriteRune(r)
@@ -126,6 +126,8 @@ func (p *splitter) next(r rune) *statement {
 	}
 	return nil
 }
+
+func endsLine(r rune) bool { return r == '\n' || r == '\r' }
 
 func (p *splitter) outside() splitState {
 	if p.content {

@@ -27,6 +27,8 @@ func TestScript(t *testing.T) {
 		{":param x => 1;\nRETURN $x;", []string{":param x => 1", "RETURN $x"}},
 		{":use neo4j", []string{":use neo4j"}},
 		{"\ufeffRETURN 1;\r\nRETURN 2;\r\n", []string{"RETURN 1", "RETURN 2"}}, // as Windows writes it
+		{"// a\rRETURN 1;\r:use x\rRETURN // b\r'\r';\r", []string{"// a\rRETURN 1", ":use x", "RETURN // b\r'\r'"}},
+		{":begin\r\n// a\r\nRETURN 1;", []string{":begin", "// a\r\nRETURN 1"}},
 		{"", nil}, {" \n;", nil}, {"// only this", nil}, {"/* open", nil}, {":\n", []string{":"}},
 	} {
 		var got []string
