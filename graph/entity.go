@@ -16,6 +16,8 @@ type Relationship struct {
 	Type       string
 	Properties *Map
 	Deleted    bool // deleted earlier in the same transaction
+
+	VirtualStart, VirtualEnd *Node // the content of ends that are virtual nodes; otherwise nil
 }
 
 // Path is an alternating sequence of nodes and relationships:

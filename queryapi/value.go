@@ -164,7 +164,7 @@ func object(dst []byte, m *graph.Map, value func(dst []byte, v graph.Value) []by
 }
 
 func (e *encoder) elementID(prefix string, id uint64) string {
-	return prefix + ":" + e.ids.Database + ":" + strconv.FormatUint(id, 10)
+	return graph.ElementID(prefix, e.ids.Database, id)
 }
 
 func quoted(dst []byte, s string) []byte {

@@ -30,7 +30,7 @@ func (c *compiler) borrowed(e ast.Expr, value eval) eval {
 	c.keys++
 	return func(r *run, f frame) (graph.Value, error) {
 		lender, lends := r.graph.(listLender)
-		if !lends || f[slot].Kind() != graph.KindNode {
+		if !lends || f[slot].Kind() != graph.KindNode || f[slot].IsVirtual() {
 			return value(r, f)
 		}
 		key, known := r.keyAt(site, name)

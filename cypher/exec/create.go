@@ -3,6 +3,7 @@ package exec
 import (
 	"graticule/cypher/ast"
 	"graticule/graph"
+	"graticule/status"
 )
 
 // creation makes entities of a pattern: nodes first, then relationships.
@@ -244,6 +245,9 @@ func (r *run) createRel(f frame, x createRel) error {
 	for _, s := range []int{x.from, x.to} {
 		if f[s].Kind() != graph.KindNode {
 			return r.notAnEnd(f[s], x.name, x.ends[s])
+		}
+		if f[s].IsVirtual() {
+			return status.New(status.EntityNotFound, "50N42", "A stored relationship cannot end at a virtual node. Use apoc.create.vRelationship.")
 		}
 	}
 	var props *graph.Map

@@ -60,7 +60,7 @@ func (c *compiler) loadCSV(l *ast.LoadCSV) stage {
 				err = cause // the reader was ended with the statement
 			}
 		}()
-		in, err := openCSV(r.ctx, r.env.Imports, v.AsString())
+		in, err := openCSV(r.ctx, r.env.Imports, v.AsString(), Request{})
 		if err != nil {
 			return err
 		}
@@ -134,7 +134,7 @@ func readCSV(r *run, in io.Reader, comma rune, headers bool, emit func(graph.Val
 
 // openCSV opens a resource. A file: address is a path below the import folder,
 // which nothing leads out of, symbolic links included.
-func openCSV(ctx context.Context, from Imports, address string) (io.ReadCloser, error) {
+func openCSV(ctx context.Context, from Imports, address string, request Request) (io.ReadCloser, error) {
 	if from.Refused != nil {
 		return nil, from.Refused
 	}
@@ -171,7 +171,7 @@ func openCSV(ctx context.Context, from Imports, address string) (io.ReadCloser, 
 		}
 		return file, nil
 	case "http", "https":
-		resp, err := fetch(ctx, from, address)
+		resp, err := fetch(ctx, from, address, request)
 		if denied := status.As(err); denied != nil {
 			return nil, denied
 		}
@@ -182,7 +182,7 @@ func openCSV(ctx context.Context, from Imports, address string) (io.ReadCloser, 
 		if err != nil {
 			return nil, fail("%v", err)
 		}
-		if resp.StatusCode != http.StatusOK {
+		if resp.StatusCode != http.StatusOK && (request.Method == "" || resp.StatusCode/100 != 2) {
 			resp.Body.Close()
 			return nil, fail("the server answered %s", resp.Status)
 		}

@@ -3,9 +3,11 @@ package exec
 import (
 	"context"
 	"fmt"
+	"maps"
 	"net"
 	"net/http"
 	"net/netip"
+	"strings"
 	"syscall"
 
 	"graticule/internal/netblock"
@@ -19,12 +21,19 @@ func (e blockedError) Error() string {
 	return fmt.Sprintf("access to /%s is blocked via the configuration property internal.dbms.cypher_ip_blocklist", e.address)
 }
 
+// Request is what is sent to an HTTP(S) address. The zero value is a GET.
+type Request struct {
+	Method string
+	Header http.Header
+	Body   string
+}
+
 // fetch asks for a resource over HTTP(S) and refuses every connection into a
 // blocked network. The address that is dialled is checked, not the name, and
 // that for each redirect anew: neither a name that resolves to another address
 // the second time nor a redirect leads inside. No proxy is used, since one
 // would hide the address.
-func fetch(ctx context.Context, from Imports, address string) (*http.Response, error) {
+func fetch(ctx context.Context, from Imports, address string, request Request) (*http.Response, error) {
 	dialer := net.Dialer{Timeout: csvTimeout, Control: func(_, address string, _ syscall.RawConn) error {
 		to, err := netip.ParseAddrPort(address)
 		if err != nil {
@@ -40,9 +49,10 @@ func fetch(ctx context.Context, from Imports, address string) (*http.Response, e
 		return nil
 	}}
 	client := &http.Client{Transport: &http.Transport{DialContext: dialer.DialContext, ResponseHeaderTimeout: csvTimeout, DisableKeepAlives: true}}
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
+	req, err := http.NewRequestWithContext(ctx, request.Method, address, strings.NewReader(request.Body))
 	if err != nil {
 		return nil, err
 	}
+	maps.Copy(req.Header, request.Header)
 	return client.Do(req)
 }

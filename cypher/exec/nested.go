@@ -60,11 +60,25 @@ func (c *ProcedureContext) QueryIn(tx InnerTransaction, text string, params *gra
 
 // Open opens a file of the import folder, or an address, as LOAD CSV does.
 func (c *ProcedureContext) Open(address string) (io.ReadCloser, error) {
+	return c.OpenWith(address, Request{})
+}
+
+// OpenWith is Open that sends an HTTP(S) address a request other than a plain GET.
+func (c *ProcedureContext) OpenWith(address string, request Request) (io.ReadCloser, error) {
 	if c.run.env.Imports.NoProcedureFiles && strings.HasPrefix(strings.ToLower(address), "file:") {
 		return nil, status.New(status.ProcedureCallFailed, "50N42", "Import from files is turned off by apoc.import.file.enabled=false.")
 	}
-	return openCSV(c.Context, c.run.env.Imports, address)
+	return openCSV(c.Context, c.run.env.Imports, address, request)
 }
+
+// ImportDir returns the import folder, "" when there is none.
+func (c *ProcedureContext) ImportDir() string { return c.run.env.Imports.Dir }
+
+// Host returns the transaction of the call; it may be nil.
+func (c *ProcedureContext) Host() Host { return c.run.env.Host }
+
+// Prepare compiles a query without running it.
+func (c *ProcedureContext) Prepare(text string) (*Plan, error) { return c.run.prepare(text) }
 
 func (c *ProcedureContext) nested(env *Environment, g Graph, writes bool, text string, params *graph.Map) (*Rows, error) {
 	return c.stream(env, g, writes, text, params, func(rows *Rows, row []graph.Value) error {
@@ -116,6 +130,9 @@ func (c *ProcedureContext) stream(env *Environment, g Graph, writes bool, text s
 // reference gives a value with its entities by reference, so that later
 // changes of them are seen.
 func reference(v graph.Value) graph.Value {
+	if v.IsVirtual() {
+		return v
+	}
 	switch v.Kind() {
 	case graph.KindNode:
 		return graph.NodeRef(v.NodeID())

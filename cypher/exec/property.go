@@ -20,7 +20,7 @@ func (c *compiler) property(e *ast.Property) eval {
 		if err != nil {
 			return graph.Null, err
 		}
-		if s.Kind() == graph.KindNode {
+		if s.Kind() == graph.KindNode && !s.IsVirtual() {
 			k, ok := r.keyAt(i, key)
 			return r.nodeProperty(s.NodeID(), k, ok)
 		}
@@ -43,6 +43,11 @@ func (r *run) nodeProperty(id graph.NodeID, key graph.KeyID, known bool) (graph.
 
 // property reads subject.key.
 func (r *run) property(s graph.Value, key string) (graph.Value, error) {
+	if s.IsVirtual() {
+		m, err := r.context.Properties(s)
+		v, _ := m.Get(key)
+		return v, err
+	}
 	switch s.Kind() {
 	case graph.KindNull:
 		return graph.Null, nil

@@ -255,6 +255,9 @@ func (r *run) hasLabel(v graph.Value, name string) (bool, error) {
 		err := r.graph.HasLabel(r.nodeArg[:], id, r.boolArg[:])
 		return r.boolArg[0], err
 	case graph.KindRel:
+		if v.IsVirtual() {
+			return v.AsRel().Type == name, nil
+		}
 		ends, err := r.ends(v.RelID())
 		return ends.Exists && r.graph.TypeName(ends.Type) == name, err
 	}

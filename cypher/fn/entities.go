@@ -1,8 +1,6 @@
 package fn
 
 import (
-	"fmt"
-
 	"graticule/graph"
 	"graticule/status"
 )
@@ -36,9 +34,9 @@ func (c *Context) rel(v graph.Value) (*graph.Relationship, error) {
 // ElementID makes the element id text of a node or relationship.
 func ElementID(database string, v graph.Value) string {
 	if v.Kind() == graph.KindRel {
-		return fmt.Sprintf("5:%s:%d", database, v.RelID())
+		return graph.ElementID("5", database, uint64(v.RelID()))
 	}
-	return fmt.Sprintf("4:%s:%d", database, v.NodeID())
+	return graph.ElementID("4", database, uint64(v.NodeID()))
 }
 
 func entities() []Function {
@@ -58,13 +56,13 @@ func entities() []Function {
 			return TypeError("Invalid input for function '%s()': Expected %s to be a %s", name, Inspect(v), want)
 		}
 	}
-	end := func(name string, of func(start, end graph.NodeID) graph.NodeID) Function {
+	end := func(name string, of func(start, end graph.Value) graph.Value) Function {
 		return one(name, graph.KindRel, tobe(name, "RelationshipValue"), func(c *Context, v graph.Value) (graph.Value, error) {
 			if r := v.AsRel(); r != nil {
-				return graph.NodeRef(of(r.Start, r.End)), nil
+				return of(r.Endpoints()), nil
 			}
 			if start, end, ok := c.Entities.Ends(v.RelID()); ok {
-				return graph.NodeRef(of(start, end)), nil
+				return of(graph.NodeRef(start), graph.NodeRef(end)), nil
 			}
 			return graph.Null, deleted("Relationship", uint64(v.RelID()))
 		})
@@ -111,8 +109,8 @@ func entities() []Function {
 			v, ok := m.Get(a[1].AsString())
 			return graph.Bool(ok && !v.IsNull()), nil
 		}},
-		end("startNode", func(start, _ graph.NodeID) graph.NodeID { return start }),
-		end("endNode", func(_, end graph.NodeID) graph.NodeID { return end }),
+		end("startNode", func(start, _ graph.Value) graph.Value { return start }),
+		end("endNode", func(_, end graph.Value) graph.Value { return end }),
 		one("length", graph.KindPath, expected("length", "Path"), func(_ *Context, v graph.Value) (graph.Value, error) {
 			return graph.Int(int64(len(v.AsPath().Rels))), nil
 		}),

@@ -203,6 +203,9 @@ func (o *Options) dateTime(dst []byte, v graph.Value) []byte {
 }
 
 func (o *Options) elementID(dst []byte, prefix string, id uint64) []byte {
+	if int64(id) < 0 { // virtual
+		return AppendString(dst, graph.ElementID(prefix, o.Database, id))
+	}
 	n := len(prefix) + 1 + len(o.Database) + 1
 	var digits [20]byte
 	d := strconv.AppendUint(digits[:0], id, 10)

@@ -67,7 +67,11 @@ func appendValue(dst []byte, v graph.Value) []byte {
 		x := v.AsRel()
 		dst = appendFlag(binary.AppendUvarint(append(dst, byte(k)|tagFull), uint64(x.ID)), x.Deleted)
 		dst = binary.AppendUvarint(binary.AppendUvarint(dst, uint64(x.Start)), uint64(x.End))
-		return appendMap(appendText(dst, x.Type), x.Properties)
+		dst = appendMap(appendText(dst, x.Type), x.Properties)
+		if start, end := x.Endpoints(); v.IsVirtual() {
+			dst = appendValue(appendValue(dst, start), end)
+		}
+		return dst
 	}
 	dst = append(dst, byte(v.Kind()))
 	switch v.Kind() {
@@ -232,6 +236,9 @@ func (s *source) value(tag byte) graph.Value {
 		x.Start, x.End = graph.NodeID(s.uvarint()), graph.NodeID(s.uvarint())
 		x.Type = s.text()
 		x.Properties = s.dict()
+		if int64(x.ID) < 0 {
+			x.VirtualStart, x.VirtualEnd = s.value(s.byte()).AsNode(), s.value(s.byte()).AsNode()
+		}
 		return graph.RelOf(x)
 	}
 	switch graph.Kind(tag) {

@@ -1,0 +1,39 @@
+package graph
+
+import "strconv"
+
+// A virtual node or relationship exists only as a value: it carries its content, and its id, read as an int64, is
+// negative. Ids up to standInBase belong to stand-ins, which show a stored node with other content.
+const standInBase = -1 << 50
+
+// IsVirtual tells whether v is a node or relationship that is not in the database.
+func (v Value) IsVirtual() bool {
+	return (v.kind == KindNode || v.kind == KindRel) && int64(v.n) < 0 && v.p != nil
+}
+
+// StandInID returns the id of a virtual node that has the element id of a stored one, so that clients draw the
+// relationships of the stored node at it.
+func StandInID(stored NodeID) NodeID { return NodeID(standInBase - int64(stored)) }
+
+// ElementID returns the element id of a node (prefix "4") or relationship (prefix "5") of a database.
+func ElementID(prefix, database string, id uint64) string {
+	switch signed := int64(id); {
+	case signed <= standInBase:
+		id = uint64(standInBase - signed)
+	case signed < 0:
+		return strconv.FormatInt(signed, 10)
+	}
+	return prefix + ":" + database + ":" + strconv.FormatUint(id, 10)
+}
+
+// Endpoints returns the start and end node: virtual ones with their content, stored ones by reference.
+func (r *Relationship) Endpoints() (start, end Value) {
+	start, end = NodeRef(r.Start), NodeRef(r.End)
+	if r.VirtualStart != nil {
+		start = NodeOf(r.VirtualStart)
+	}
+	if r.VirtualEnd != nil {
+		end = NodeOf(r.VirtualEnd)
+	}
+	return start, end
+}
