@@ -1,5 +1,5 @@
 import { asApiError, request } from "./http";
-import type { Value } from "./values";
+import type { Properties, Value } from "./values";
 
 export interface Plan {
   operatorType: string;
@@ -39,8 +39,7 @@ export function randomHex(bytes: number): string {
 export interface Statement {
   database: string;
   text: string;
-  /** A JSON object, sent as typed: parsing it would round large integers and turn 1.0 into 1. */
-  parameters: string;
+  parameters: Properties;
   traceId: string;
 }
 
@@ -51,6 +50,7 @@ export async function execute(
 ): Promise<Result> {
   const fields = JSON.stringify({
     statement: text,
+    parameters,
     includeCounters: true,
     maxRows: ROW_LIMIT,
     bookmarks: bookmarks.get(database),
@@ -58,8 +58,8 @@ export async function execute(
   const began = performance.now();
   try {
     const { body, headers } = await request<Answer<Value>>(endpoint(database), {
-      body: `{"parameters":${parameters},${fields.slice(1)}`,
-      headers: { Accept: TYPED, traceparent: `00-${traceId}-${randomHex(8)}-01` },
+      body: fields,
+      headers: { Accept: TYPED, "Content-Type": TYPED, traceparent: `00-${traceId}-${randomHex(8)}-01` },
       signal,
     });
     bookmarks.set(database, body.bookmarks);
@@ -75,18 +75,20 @@ export async function execute(
 }
 
 /** Runs a read of the console's own. Its metadata keeps it out of traces, statistics and the Activity view. */
-async function background<V>(database: string, statement: string, parameters: object, accept: string) {
+async function background<V>(database: string, statement: string, parameters: object, headers: Record<string, string>) {
   const txMetadata = { app: "graticule-console", type: "system" };
   const body = JSON.stringify({ statement, parameters, accessMode: "READ", txMetadata });
-  return (await request<Answer<V>>(endpoint(database), { body, headers: { Accept: accept } })).body.data;
+  return (await request<Answer<V>>(endpoint(database), { body, headers })).body.data;
 }
 
-export async function readValues(database: string, statement: string, parameters: object): Promise<Value[][]> {
-  return (await background<Value>(database, statement, parameters, TYPED)).values;
+/** The parameters are plain JSON, or Properties if typed is set. */
+export async function readValues(database: string, statement: string, parameters: object, typed = false) {
+  const headers = { Accept: TYPED, ...(typed && { "Content-Type": TYPED }) };
+  return (await background<Value>(database, statement, parameters, headers)).values;
 }
 
 export async function readRecords<T>(database: string, statement: string): Promise<T[]> {
-  const { fields, values } = await background<unknown>(database, statement, {}, "application/json");
+  const { fields, values } = await background<unknown>(database, statement, {}, { Accept: "application/json" });
   return values.map((row) => Object.fromEntries(fields.map((field, i) => [field, row[i]])) as T);
 }
 

@@ -6,6 +6,7 @@ import { UNREACHABLE, type ApiError } from "../api/http";
 import { prefetchTrace } from "../traces/cache";
 import { duration, plural } from "../ui/format";
 import { Badge, Empty, Failure, IconButton, named, Notice, Segments } from "../ui/widgets";
+import { isCommand } from "./commands";
 import { Cypher } from "./Cypher";
 import { download, toCSV, toJSON } from "./export";
 import { GraphModel } from "./graphModel";
@@ -13,12 +14,14 @@ import { GraphResult } from "./GraphResult";
 import { PlanResult } from "./PlanResult";
 import { TableResult } from "./TableResult";
 
-/** One execution of a statement. It is running until it has a result or an error. */
+/** One execution of a statement. It is running until it has a result, a message or an error. */
 export interface Run extends Statement {
   abort: AbortController;
   /** How many statements of its script follow. */
   remaining: number;
   result?: Result;
+  /** The outcome of a command such as :use. */
+  message?: string;
   error?: ApiError;
 }
 
@@ -30,7 +33,7 @@ interface Props {
 }
 
 export function Frame({ run, onEdit, onRerun, onClose }: Props) {
-  const { result, error } = run;
+  const { result, message, error } = run;
   const [trace, setTrace] = useState<Gathered<Span>>();
   useEffect(() => result && prefetchTrace(run.traceId, setTrace), [result]);
   const executor = trace?.items.find((span) => span.name === "tx.routed")?.server;
@@ -45,16 +48,22 @@ export function Frame({ run, onEdit, onRerun, onClose }: Props) {
       </header>
       {result && <Output database={run.database} result={result} />}
       {error && (run.abort.signal.aborted ? <Notice>Cancelled.</Notice> : <Failure error={error} />)}
-      {(result ?? error) ? (
+      {message ? (
+        <pre class="message" role="status">
+          {message}
+        </pre>
+      ) : (result ?? error) ? (
         <footer class="row">
           <span class="grow" role="status">
             {outcome(run)}
             {executor && `, executed on ${executor}`}
           </span>
-          <a class="row" href={`#/traces/${run.traceId}`}>
-            <ChartGantt size={15} />
-            Open trace
-          </a>
+          {!isCommand(run.text) && (
+            <a class="row" href={`#/traces/${run.traceId}`}>
+              <ChartGantt size={15} />
+              Open trace
+            </a>
+          )}
         </footer>
       ) : (
         <div class="toolbar">

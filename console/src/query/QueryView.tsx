@@ -1,12 +1,15 @@
 import { Braces, Play } from "lucide-preact";
 import { useRef, useState } from "preact/hooks";
 import type { Session } from "../api/console";
-import { execute, randomHex } from "../api/cypher";
+import { execute, randomHex, readValues } from "../api/cypher";
 import { asApiError } from "../api/http";
+import type { Properties } from "../api/values";
 import { usePoll, useStored } from "../ui/hooks";
 import { named, Notice, Select } from "../ui/widgets";
+import { isCommand, parseCommand } from "./commands";
 import { Editor, type Problem } from "./Editor";
 import { Frame, type Run } from "./Frame";
+import { describeParameters, evaluateParameters, parseParameters } from "./parameters";
 import { loadSchema } from "./schema";
 import { Sidebar } from "./Sidebar";
 import { errorPosition, splitStatements } from "./syntax";
@@ -16,14 +19,13 @@ const FRAMES_KEPT = 20;
 const HISTORY_KEPT = 100;
 const MODIFIER = navigator.userAgent.includes("Mac") ? "⌘" : "Ctrl";
 
-/** Returns the keys of a JSON object, or undefined if the text is none. */
-function parameterNames(json: string): string[] | undefined {
-  try {
-    return json.startsWith("{") ? Object.keys(JSON.parse(json) as object) : undefined;
-  } catch {
-    return undefined;
-  }
+/** What a statement runs with. The commands of a script change it for the statements after them. */
+interface Scope {
+  database: string;
+  parameters: Properties;
 }
+
+const isRunning = (run: Run) => !(run.result ?? run.error ?? run.message);
 
 function useHistory(user: string) {
   const [entries, store] = useStored<string[]>(`history.${user}`, []);
@@ -50,23 +52,49 @@ export function QueryView({ session, onSystemUpdate }: { session: Session; onSys
   const [database, setDatabase] = useState(session.home);
   const [script, setScript] = useState("");
   const [parameterText, setParameterText] = useState("");
+  const [assigned, setAssigned] = useState<Properties>({}); // by :param
   const [showParameters, setShowParameters] = useState(false);
   const [runs, setRuns] = useState<Run[]>([]);
   const [problem, setProblem] = useState<Problem>();
   const history = useHistory(session.user);
   const schema = usePoll(() => loadSchema(database), 0, database);
-  const parameters = parameterText.trim() || "{}";
-  const names = parameterNames(parameters);
+  const entered = parseParameters(parameterText);
+  const parameters = { ...entered, ...assigned };
+  const names = entered && Object.keys(parameters);
 
-  async function runStatement(text: string, database: string, remaining: number): Promise<Run> {
-    const run: Run = { database, text, parameters, remaining, traceId: randomHex(16), abort: new AbortController() };
-    setRuns((all) => [run, ...all].filter((r, i) => i < FRAMES_KEPT || !(r.result ?? r.error)));
-    const done = await execute(run, run.abort.signal).then(
-      (result) => ({ ...run, result }),
-      (error) => ({ ...run, error: asApiError(error) }),
-    );
+  /** Shows a frame while work is running, and then its outcome. */
+  async function inFrame(text: string, scope: Scope, remaining: number, work: (run: Run) => Promise<Partial<Run>>) {
+    const run: Run = { ...scope, text, remaining, traceId: randomHex(16), abort: new AbortController() };
+    setRuns((all) => [run, ...all].filter((r, i) => i < FRAMES_KEPT || isRunning(r)));
+    const done: Run = { ...run, ...(await work(run).catch((error) => ({ error: asApiError(error) }))) };
     setRuns((all) => all.map((r) => (r === run ? done : r)));
     return done;
+  }
+
+  /** Carries a command out, in the scope too, and returns what to tell the user. */
+  async function runCommand(run: Run, scope: Scope): Promise<string> {
+    const command = parseCommand(run.text);
+    switch (command.kind) {
+      case "clear": // running statements keep their frames, where they can be cancelled
+        setRuns((all) => all.filter((r) => r !== run && isRunning(r)));
+        return "Cleared.";
+      case "use": {
+        const name = command.database ?? session.home;
+        if (name !== "system") await readValues(name, "RETURN 1", {});
+        setDatabase((scope.database = name));
+        return `Statements now run on ${name}.`;
+      }
+      case "listParameters":
+        return describeParameters(scope.parameters);
+      case "setParameters": {
+        const on = scope.database === "system" ? session.home : scope.database;
+        const values = await evaluateParameters(on, command.expression, scope.parameters);
+        if (command.replace) setParameterText("");
+        setAssigned((before) => ({ ...(!command.replace && before), ...values }));
+        scope.parameters = { ...(!command.replace && scope.parameters), ...values };
+        return describeParameters(scope.parameters);
+      }
+    }
   }
 
   async function runScript(script: string, target = database) {
@@ -75,11 +103,14 @@ export function QueryView({ session, onSystemUpdate }: { session: Session; onSys
     if (!statements.length) return;
     history.add(script);
     setProblem(undefined);
+    const scope: Scope = { database: target, parameters };
     let updated = false;
     for (const [i, { text, offset }] of statements.entries()) {
-      const { result, error } = await runStatement(text, target, statements.length - i - 1);
+      const { result, error } = await inFrame(text, scope, statements.length - i - 1, async (run) =>
+        isCommand(text) ? { message: await runCommand(run, scope) } : { result: await execute(run, run.abort.signal) },
+      );
       if (error) {
-        const position = errorPosition(text, error.message);
+        const position = isCommand(text) ? undefined : errorPosition(text, error.message);
         if (position !== undefined)
           setProblem({ script, position: offset + position, message: error.message.split("\n")[0]! });
         break;
@@ -88,6 +119,13 @@ export function QueryView({ session, onSystemUpdate }: { session: Session; onSys
       if (result?.counters?.containsSystemUpdates) onSystemUpdate();
     }
     if (updated || schema.error) schema.refresh();
+  }
+
+  /** Of a name that is both in the text and set by :param, the later one counts. */
+  function editParameters(text: string) {
+    const edited = parseParameters(text) ?? {};
+    setParameterText(text);
+    setAssigned(Object.fromEntries(Object.entries(assigned).filter(([name]) => !Object.hasOwn(edited, name))));
   }
 
   function loadAndRun(text: string) {
@@ -120,7 +158,7 @@ export function QueryView({ session, onSystemUpdate }: { session: Session; onSys
               spellcheck={false}
               rows={3}
               value={parameterText}
-              onInput={(e) => setParameterText(e.currentTarget.value)}
+              onInput={(e) => editParameters(e.currentTarget.value)}
             />
           )}
           {!names && <Notice>Parameters must be a JSON object, such as {'{"name": "Ada"}'}.</Notice>}

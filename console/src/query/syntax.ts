@@ -51,16 +51,35 @@ export function tokenize(source: string): Token[] {
   });
 }
 
-/** Splits a script at semicolons and drops the parts that hold only comments. */
+const LEADING_BLANKS = new RegExp(`(?:\\s|${RULES.comment.source})*`, "y");
+const BOUNDARY = new RegExp(`${RULES.string.source}|\`[^\`]*\`|${RULES.comment.source}|[;\\r\\n()[\\]{}]`, "g");
+
+/** Finds where a statement ends: at a semicolon, and a command also with its line unless a bracket is open. */
+function endOfStatement(script: string, from: number, command: boolean): number {
+  let depth = 0;
+  BOUNDARY.lastIndex = from;
+  for (let match; (match = BOUNDARY.exec(script));) {
+    const [token] = match;
+    if (token === ";" || (command && depth <= 0 && /^[\r\n/]/.test(token))) return match.index;
+    depth += Number(/^[([{]/.test(token)) - Number(/^[)\]}]/.test(token));
+  }
+  return script.length;
+}
+
+/** Splits a script into queries and commands, which start with a colon. Parts that hold only comments are dropped. */
 export function splitStatements(script: string): { text: string; offset: number }[] {
-  const ends = tokenize(script)
-    .filter((t) => t.kind === "separator")
-    .map((t) => t.from);
-  return [...ends, script.length].flatMap((end, i) => {
-    const part = script.slice((ends[i - 1] ?? -1) + 1, end).trimStart();
-    const blank = !part.replace(new RegExp(RULES.comment, "g"), "").trim();
-    return blank ? [] : [{ text: part.trimEnd(), offset: end - part.length }];
-  });
+  const statements = [];
+  for (let at = 0; at < script.length;) {
+    LEADING_BLANKS.lastIndex = at;
+    const blanks = LEADING_BLANKS.exec(script)![0];
+    const first = at + blanks.length;
+    const command = script[first] === ":";
+    const offset = command ? first : first - blanks.trimStart().length;
+    const end = endOfStatement(script, first, command);
+    if (end > first) statements.push({ text: script.slice(offset, end).trimEnd(), offset });
+    at = script[end] === ";" ? end + 1 : end;
+  }
+  return statements;
 }
 
 /** Finds the index in a statement that the "(line 2, column 5" of an error message points to. */
