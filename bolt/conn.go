@@ -70,6 +70,7 @@ type conn struct {
 	messages     chan []byte               // read by watch, not yet handled
 	resets       atomic.Int64              // RESETs read but not yet answered
 	leaves       atomic.Pointer[time.Time] // from when on it takes no transactions; nil while the server stays
+	dismissed    atomic.Pointer[time.Time] // its turn in Dismiss
 	life         context.Context           // ends with the connection
 	abandon      context.CancelCauseFunc
 	refused      atomic.Pointer[error] // why the last message was refused
@@ -313,6 +314,9 @@ func (c *conn) failure(err error) {
 		// to. It would try this one, cut off from the leader, again and again.
 		e = status.New(status.NotALeader, "08N07", "%s", e.Message)
 	}
+	if e.Code == status.LeaderSwitch || e.Code == status.NotALeader || e.Code == status.DatabaseUnavailable {
+		c.leaveIfEvicted()
+	}
 	c.body = packstream.AppendStruct(c.body[:0], msgFailure, 1)
 	c.body = c.options.AppendMap(c.body, c.failureMap(e, true))
 	c.end()
@@ -341,7 +345,11 @@ func (c *conn) failureMap(e *status.Error, top bool) *graph.Map {
 	m.Put("message", graph.String(e.Message))
 	m.Put("gql_status", graph.String(gql))
 	m.Put("description", graph.String(e.Description()))
-	m.Put("diagnostic_record", graph.MapOf(diagnostics(e.Diagnosis())))
+	record := diagnostics(e.Diagnosis())
+	if e.Code == errDismissed.Code && e.Message == errDismissed.Message {
+		record.Put("_idempotent", graph.Bool(true))
+	}
+	m.Put("diagnostic_record", graph.MapOf(record))
 	if e.Cause != nil {
 		m.Put("cause", graph.MapOf(c.failureMap(e.Cause, false)))
 	}

@@ -67,7 +67,7 @@ func (c *conn) leaveBy(end time.Time) {
 // stay refuses a transaction that would begin after the connection's moment to leave.
 func (c *conn) stay() error {
 	if moment := c.leaves.Load(); moment == nil || time.Now().Before(*moment) {
-		return nil
+		return c.dismissal()
 	}
 	return status.New(status.DatabaseUnavailable, "08N09", "This server is stopping. Nothing was done; run the transaction again, on another server.")
 }

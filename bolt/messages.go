@@ -278,6 +278,9 @@ func (c *conn) route(ctx context.Context, d *packstream.Decoder) error {
 	if err != nil {
 		return err
 	}
+	if len(t.Write) == 0 {
+		c.leaveIfEvicted()
+	}
 	var servers []graph.Value
 	for _, g := range []struct {
 		role  string

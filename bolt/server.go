@@ -42,7 +42,9 @@ type Config struct {
 	// FailoverTimeout returns the silence after which a routing driver should give a new connection up.
 	// nil, or less than a second, means the default of all connections.
 	FailoverTimeout func(ConnInfo) time.Duration
-	Logger          *slog.Logger
+	// Evicted reports whether load balancers send new connections elsewhere for lack of a quorum. nil means never.
+	Evicted func() bool
+	Logger  *slog.Logger
 
 	HandshakeTimeout time.Duration // for a client to say what it speaks; default 5 s
 	LoginTimeout     time.Duration // from then until it has logged in; default 30 s

@@ -124,6 +124,9 @@ type Config struct {
 
 	QueryLog QueryLog
 
+	// DrainTime is how long a server that is asked to stop fails /ready while it still serves.
+	DrainTime time.Duration
+
 	// SlowTraceThreshold is the duration from which an unsampled transaction keeps a trace; 0 means 500 ms.
 	SlowTraceThreshold time.Duration
 	Settings           []Setting // everything as given, for SHOW SETTINGS

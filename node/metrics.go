@@ -60,6 +60,9 @@ func (s stateCollector) Collect(out chan<- prometheus.Metric) {
 	gauge := func(d *prometheus.Desc, v float64, labels ...string) {
 		out <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
 	}
+	for port, expiry := range n.certificateExpiries() {
+		gauge(expiryDesc, float64(expiry.Unix()), port)
+	}
 	if !n.local.Ready.Load() {
 		gauge(readyDesc, 0)
 		return

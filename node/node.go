@@ -61,6 +61,9 @@ type Node struct {
 	httpsTLS *certificate           // nil means none
 	keys     *clusterkey.Ring       // nil with certificates from files
 
+	bolt        *bolt.Server // nil until it listens
+	httpServers []*http.Server
+
 	mu sync.Mutex
 }
 
@@ -121,6 +124,7 @@ func (n *Node) Run(ctx context.Context) error {
 		{"listen for HTTP", func() (func(), error) { return n.openHTTP(group) }}, // so that /ready answers from the start
 		{"listen for HTTPS", func() (func(), error) { return n.openHTTPS(group) }},
 		{"listen for metrics", func() (func(), error) { return n.openMetrics(group) }},                            // they tell of the start, too
+		{"resolve the advertised address", func() (func(), error) { return nil, n.awaitOwnName(gctx) }},           // gossip announces it
 		{"open the QUIC endpoint", func() (func(), error) { return n.openNetwork(group, work) }},                  // everything between servers rides on it
 		{"open the log store", n.openLogs},                                                                        // before any group
 		{"clear the temporary files", n.openDisk},                                                                 // the log store is open: they are no other server's
@@ -151,6 +155,9 @@ func (n *Node) Run(ctx context.Context) error {
 	n.local.Ready.Store(true)
 	n.local.Log.Info("ready", "server", n.local.ID, "name", n.local.Name(), "bolt", n.cfg.Bolt.Advertised, "http", n.cfg.HTTP.Advertised)
 	<-gctx.Done()
+	if ctx.Err() != nil { // asked to stop, not failed
+		n.drain()
+	}
 	n.local.Ready.Store(false)
 	n.local.Log.Info("stopping")
 	n.replicas.HandOver()
@@ -303,7 +310,8 @@ func (n *Node) openBolt(group *errgroup.Group) (func(), error) {
 		state, _ := n.local.Catalog.State()
 		return state.Together() || n.sessions.Proxies()
 	}
-	s := bolt.NewServer(bolt.Config{Backend: n.sessions.Backend(), Agent: "Neo4j/" + local.Neo4jVersion, TLS: n.boltTLS.config(), TLSOnly: n.cfg.TLSOnly, Room: n.sessions.Memory.Room, Together: together, FailoverTimeout: n.sessions.FailoverTimeout, Logger: n.local.Log})
+	s := bolt.NewServer(bolt.Config{Backend: n.sessions.Backend(), Agent: "Neo4j/" + local.Neo4jVersion, TLS: n.boltTLS.config(), TLSOnly: n.cfg.TLSOnly, Room: n.sessions.Memory.Room, Together: together, FailoverTimeout: n.sessions.FailoverTimeout, Evicted: n.http.Quorum.Evicted, Logger: n.local.Log})
+	n.bolt = s
 	n.sessions.Routed.Start()
 	group.Go(func() error { return s.Serve(l) })
 	return func() {
@@ -357,6 +365,8 @@ func (n *Node) serveHTTP(group *errgroup.Group, listen string, secure *tls.Confi
 		l = tls.NewListener(l, secure)
 	}
 	s := &http.Server{Handler: h, ReadHeaderTimeout: 5 * time.Second, ReadTimeout: requestTimeout, IdleTimeout: idleTimeout, MaxHeaderBytes: 64 << 10}
+	s.ErrorLog = httpErrorLog(n.local.Log)
+	n.httpServers = append(n.httpServers, s)
 	group.Go(func() error {
 		if err := s.Serve(l); !errors.Is(err, http.ErrServerClosed) {
 			return fmt.Errorf("serve HTTP: %w", err)

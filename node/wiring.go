@@ -142,6 +142,7 @@ func (n *Node) wire() {
 		System:         &n.system,
 		Replicas:       &n.replicas,
 		MetricsHandler: n.metricsHandler,
+		Quorum:         n.newQuorum(),
 		Console:        console.New(console.Config{NoAuth: cfg.NoAuth, Fallback: queryapi.Console}),
 		ConsoleAPI: &consoleapi.Service{
 			Resources: &n.local,

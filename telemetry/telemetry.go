@@ -3,7 +3,6 @@ package telemetry
 import (
 	"cmp"
 	"context"
-	"encoding/hex"
 	"errors"
 	"log/slog"
 	"math/rand/v2"
@@ -12,6 +11,7 @@ import (
 
 	"go.opentelemetry.io/otel/attribute"
 	"go.opentelemetry.io/otel/codes"
+	"go.opentelemetry.io/otel/propagation"
 	sdktrace "go.opentelemetry.io/otel/sdk/trace"
 	"go.opentelemetry.io/otel/trace"
 
@@ -267,20 +267,21 @@ func (t *Telemetry) clientContext(traceparent string) (trace.SpanContext, bool) 
 	return parseTraceparent(traceparent)
 }
 
-// parseTraceparent reads a W3C traceparent (Trace Context, section 3.2).
+// WithTracestate returns a traceparent for Root and Retain that carries the client's W3C tracestate too.
+func WithTracestate(traceparent, tracestate string) string {
+	if traceparent == "" || tracestate == "" {
+		return traceparent
+	}
+	return traceparent + "\n" + tracestate
+}
+
+// parseTraceparent reads a W3C traceparent (Trace Context, section 3.2), and what WithTracestate has added.
 func parseTraceparent(text string) (trace.SpanContext, bool) {
 	if text == "" {
 		return trace.SpanContext{}, false
 	}
-	parts := strings.Split(text, "-")
-	if len(parts) < 4 || len(parts[0]) != 2 || len(parts[1]) != 32 || len(parts[2]) != 16 || len(parts[3]) != 2 || parts[0] == "ff" {
-		return trace.SpanContext{}, false
-	}
-	id, err1 := trace.TraceIDFromHex(parts[1])
-	span, err2 := trace.SpanIDFromHex(parts[2])
-	flags, err3 := hex.DecodeString(parts[3])
-	if err1 != nil || err2 != nil || err3 != nil {
-		return trace.SpanContext{}, false
-	}
-	return trace.NewSpanContext(trace.SpanContextConfig{TraceID: id, SpanID: span, TraceFlags: trace.TraceFlags(flags[0]), Remote: true}), true
+	parent, state, _ := strings.Cut(text, "\n")
+	headers := propagation.MapCarrier{"traceparent": parent, "tracestate": state}
+	remote := trace.SpanContextFromContext(propagation.TraceContext{}.Extract(context.Background(), headers))
+	return remote, remote.IsValid()
 }

@@ -34,7 +34,9 @@ func main() {
 		if errors.As(err, &exit) {
 			os.Exit(exit.Code)
 		}
-		fmt.Fprintln(os.Stderr, "graticule:", err)
+		if !errors.As(err, new(server.Logged)) {
+			fmt.Fprintln(os.Stderr, "graticule:", err)
+		}
 		os.Exit(1)
 	}
 }

@@ -76,6 +76,8 @@ func generalSettings() []setting {
 		{discoveryAdvertised, ":5000", "Replaces server.cluster.advertised_address when dbms.cluster.discovery.endpoints names discovery ports.", kind{valid: aText}},
 		{raftAdvertised, "", "Its host is advertised for a cluster port that listens on all interfaces, unless another setting names one.", kind{valid: aText}},
 		{strictValidation, "false", "Whether an unknown setting stops a first start.", kind{valid: aBoolean}},
+		{"server.shutdown.drain_time", "0s", "How long a stopping server fails /ready while it still serves, so that load balancers notice first.",
+			duration(func(c *node.Config) *time.Duration { return &c.DrainTime })},
 		{"server.region", "", "Region of this server.", text(func(c *node.Config) *string { return &c.Region })},
 		{"server.zone", "", "Zone within the region.", text(func(c *node.Config) *string { return &c.Zone })},
 		{"initial.server.tags", "", "Comma-separated tags of this server.", list(func(c *node.Config) *[]string { return &c.Tags })},

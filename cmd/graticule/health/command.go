@@ -2,6 +2,7 @@ package health
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -21,6 +22,8 @@ const retryInterval = 250 * time.Millisecond
 type options struct {
 	login            httpclient.Flags
 	live, replicated bool
+	quorum           bool
+	failOpen         string
 	databases        []string
 	wait, timeout    time.Duration
 }
@@ -54,6 +57,9 @@ the server that the NEO4J_ variables describe, by default localhost:7474.
 	}
 	f := cmd.Flags()
 	f.BoolVar(&o.live, "live", false, "only require that the process answers, even while it starts")
+	f.BoolVar(&o.quorum, "quorum", false, "also require contact with a leader of the system database (/ready?quorum=true)")
+	f.StringVar(&o.failOpen, "fail-open", "",
+		"with --quorum: do without it if no server that this host:port resolves to has a quorum either")
 	f.StringSliceVarP(&o.databases, "database", "d", nil, "also require an open replica of this database")
 	f.BoolVar(&o.replicated, "replicated", false,
 		"also require that every primary knows a leader, and that the servers have caught up with each other")
@@ -62,6 +68,7 @@ the server that the NEO4J_ variables describe, by default localhost:7474.
 	o.login.Register(f)
 	cmd.MarkFlagsMutuallyExclusive("live", "replicated")
 	cmd.MarkFlagsMutuallyExclusive("live", "database")
+	cmd.MarkFlagsMutuallyExclusive("live", "quorum")
 	return cmd
 }
 
@@ -82,6 +89,9 @@ func localAddress(env []string) (string, error) {
 }
 
 func (o *options) run(ctx context.Context, addresses []string) error {
+	if _, _, err := net.SplitHostPort(o.failOpen); o.failOpen != "" && (err != nil || !o.quorum) {
+		return errors.New("--fail-open needs host:port, and --quorum")
+	}
 	servers := make([]*httpclient.Client, len(addresses))
 	for i, address := range addresses {
 		var err error
@@ -111,6 +121,9 @@ func (o *options) check(ctx context.Context, servers []*httpclient.Client) error
 			if err := o.get(ctx, server, path, nil); err != nil {
 				return err
 			}
+		}
+		if err := o.checkQuorum(ctx, server); err != nil {
+			return err
 		}
 	}
 	if o.replicated {

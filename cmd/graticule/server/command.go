@@ -1,8 +1,10 @@
 package server
 
 import (
+	"context"
 	"fmt"
 	"io"
+	stdlog "log"
 	"log/slog"
 
 	"github.com/spf13/cobra"
@@ -28,15 +30,14 @@ them) and --set; later ones win. Without seeds it is a single durable server.`,
 			if err != nil {
 				return err
 			}
-			cfg, err := settings.Config(log)
-			if err != nil {
-				return err
+			// Libraries such as quic-go write to the standard logger.
+			stdlog.SetFlags(0)
+			stdlog.SetOutput(slog.NewLogLogger(log.Handler(), slog.LevelWarn).Writer())
+			if err = run(cmd.Context(), &settings, log); err != nil && logFormat == "json" {
+				log.Error("the server has stopped", "error", err)
+				return Logged{err}
 			}
-			n, err := node.New(cfg)
-			if err != nil {
-				return err
-			}
-			return n.Run(cmd.Context())
+			return err
 		},
 	}
 	f := cmd.Flags()
@@ -44,6 +45,24 @@ them) and --set; later ones win. Without seeds it is a single durable server.`,
 	f.StringVar(&logFormat, "log-format", "text", "text or json")
 	f.StringVar(&logLevel, "log-level", "info", "debug, info, warn or error")
 	return cmd
+}
+
+// Logged is an error that is in the JSON log already, where a line of plain text must not follow.
+type Logged struct{ error }
+
+// Unwrap returns the cause.
+func (e Logged) Unwrap() error { return e.error }
+
+func run(ctx context.Context, settings *config.Flags, log *slog.Logger) error {
+	cfg, err := settings.Config(log)
+	if err != nil {
+		return err
+	}
+	n, err := node.New(cfg)
+	if err != nil {
+		return err
+	}
+	return n.Run(ctx)
 }
 
 func logger(w io.Writer, format, level string) (*slog.Logger, error) {

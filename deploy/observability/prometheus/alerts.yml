@@ -96,3 +96,10 @@ groups:
         annotations:
           summary: "{{ $labels.database }} would not survive the failure that its goal names."
           runbook: docs/alerts.md#graticulesurvivalgoalmissed
+      - alert: GraticuleCertificateExpiring
+        expr: min by (instance) (graticule_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "A certificate of {{ $labels.instance }} expires within 14 days, or has expired."
+          runbook: docs/alerts.md#graticulecertificateexpiring

@@ -196,3 +196,16 @@ tests:
             exp_annotations:
               summary: orders would not survive the failure that its goal names.
               runbook: docs/alerts.md#graticulesurvivalgoalmissed
+  - interval: 1m
+    input_series:
+      - series: 'graticule_certificate_expiry_timestamp_seconds{instance="a", port="bolt"}'
+        values: 1211400x60 # 14 days and 30 minutes
+    alert_rule_test:
+      - {alertname: GraticuleCertificateExpiring, eval_time: 30m, exp_alerts: []}
+      - alertname: GraticuleCertificateExpiring
+        eval_time: 45m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations:
+              summary: A certificate of a expires within 14 days, or has expired.
+              runbook: docs/alerts.md#graticulecertificateexpiring

@@ -58,6 +58,7 @@ var places = []place{
 	{"node/internal/clusterkey", 6, 0},
 	{"node/internal/querystats", 6, 0},
 	{"node/internal/redact", 6, 0},
+	{"node/internal/readiness", 6, 0},
 	{"node/internal/seedsource", 6, 0},
 	{"node/internal/consistency", 6, 0},
 	{"node/internal/contention", 6, 0},

@@ -2,8 +2,11 @@ package httpapi
 
 import (
 	"fmt"
+	"mime"
 	"net/http"
 	"strings"
+
+	"graticule/node/internal/local"
 )
 
 // serveBackup writes a database as it stands on this server (docs/format/backup.md),
@@ -38,10 +41,40 @@ func (n *Server) serveBackup(w http.ResponseWriter, r *http.Request) {
 	began, err := d.WriteBackup(w)
 	switch {
 	case err == nil:
+		n.backupSent(r, def.Name)
 	case !began:
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 	default:
 		n.Log.Warn("a backup ended early", "database", def.Name, "error", err)
 		panic(http.ErrAbortHandler) // the client must not take what it has for the end
 	}
+}
+
+// backupSent records a backup, unless the client has announced with `?confirm=true` that it will report when the file
+// is stored.
+func (n *Server) backupSent(r *http.Request, database string) {
+	if r.FormValue("confirm") != "true" {
+		n.Metrics.Backups.WithLabelValues(database).SetToCurrentTime()
+	}
+}
+
+// backupStored takes that report.
+func (n *Server) backupStored(w http.ResponseWriter, r *http.Request) {
+	// A form on another site cannot send this type.
+	if kind, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type")); kind != "application/json" {
+		http.Error(w, "The body must be application/json.", http.StatusUnsupportedMediaType)
+		return
+	}
+	database := local.SystemGroup
+	if name := r.PathValue("database"); name != "" {
+		state, _ := n.Catalog.State()
+		def := state.Find(name)
+		if def == nil {
+			http.Error(w, fmt.Sprintf("There is no database %q.", name), http.StatusNotFound)
+			return
+		}
+		database = def.Name
+	}
+	n.Metrics.Backups.WithLabelValues(database).SetToCurrentTime()
+	w.WriteHeader(http.StatusNoContent)
 }

@@ -3,9 +3,11 @@ package httpapi
 import (
 	"net/http"
 	"net/url"
+	"strings"
 
 	"graticule/node/internal/auth"
 	"graticule/node/internal/observe"
+	"graticule/telemetry"
 )
 
 // consoleRoutes serve the web console. Its API filters every answer by the user's privileges.
@@ -32,7 +34,8 @@ func (n *Server) evenIfExpired(h http.Handler) http.Handler { return n.whenReady
 // serveQuery serves the query APIs within the caller's trace, and names the server that answers.
 func (n *Server) serveQuery(w http.ResponseWriter, r *http.Request) {
 	if header := r.Header.Get("Traceparent"); header != "" {
-		r = r.WithContext(observe.WithTraceparent(r.Context(), header))
+		state := strings.Join(r.Header.Values("Tracestate"), ",")
+		r = r.WithContext(observe.WithTraceparent(r.Context(), telemetry.WithTracestate(header, state)))
 	}
 	w.Header().Set("Graticule-Server", url.PathEscape(n.Name()))
 	n.Query.ServeHTTP(w, r)

@@ -1,10 +1,12 @@
 package httpapi
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 
 	"graticule/catalog"
@@ -34,8 +36,18 @@ func (n *Server) serveDiscovery(w http.ResponseWriter, r *http.Request) {
 // serveLive answers as long as the process serves HTTP: a restart does not help a server that waits for a quorum.
 func serveLive(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "live") }
 
-// serveReady tells whether the server takes clients.
-func (n *Server) serveReady(w http.ResponseWriter, _ *http.Request) {
+// serveReady tells whether the server takes clients. With `?quorum=true` it must also be in contact with a leader of
+// the system database.
+func (n *Server) serveReady(w http.ResponseWriter, r *http.Request) {
+	quorum, err := strconv.ParseBool(cmp.Or(r.URL.Query().Get("quorum"), "false"))
+	if err != nil {
+		http.Error(w, "quorum must be true or false", http.StatusBadRequest)
+		return
+	}
+	if n.Drain.Begun() {
+		http.Error(w, "stopping", http.StatusServiceUnavailable)
+		return
+	}
 	if !n.Ready.Load() {
 		http.Error(w, "not ready", http.StatusServiceUnavailable)
 		return
@@ -44,12 +56,21 @@ func (n *Server) serveReady(w http.ResponseWriter, _ *http.Request) {
 		http.Error(w, "dropped from the cluster", http.StatusServiceUnavailable)
 		return
 	}
+	if quorum && !n.Quorum.Probe() {
+		http.Error(w, "no quorum: no leader of the system database can be reached", http.StatusServiceUnavailable)
+		return
+	}
 	fmt.Fprintln(w, "ready")
 }
 
 // whenReady answers for the time before the server has all that h needs, and after.
 func (n *Server) whenReady(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		n.Drain.Enter()
+		defer n.Drain.Leave()
+		if n.Drain.Begun() || n.Quorum.Evicted() { // the next request goes through the load balancer again
+			w.Header().Set("Connection", "close")
+		}
 		if n.Ready.Load() {
 			h.ServeHTTP(w, r)
 			return
@@ -139,7 +160,7 @@ func (n *Server) clusterEndpoint(w http.ResponseWriter, r *http.Request) {
 		http.NotFound(w, r)
 		return
 	}
-	if !yes {
+	if yes = yes && !n.Drain.Begun(); !yes {
 		w.WriteHeader(http.StatusNotFound)
 	}
 	fmt.Fprint(w, yes)

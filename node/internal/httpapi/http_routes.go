@@ -37,6 +37,8 @@ func (n *Server) Routes() []httpRoute {
 		{"GET /dbms/cluster/status", n.statusReaders(anyUser), n.allCopies}, // filtered by database
 		{"GET /metrics", n.users(anyUser), n.MetricsHandler().ServeHTTP},    // filtered by database
 		{"GET /db/{database}/backup", n.users(mayBackUp), n.serveBackup},
+		{"POST /db/{database}/backup/stored", n.users(mayBackUp), n.backupStored},
+		{"POST /db/system/backup/stored", n.users(mayBackUpSystem), n.backupStored},
 		{"GET /db/system/backup", n.users(mayBackUpSystem), n.serveSystemBackup},
 		{"POST /db/system/restore", n.users(mayRestoreSystem), n.restoreSystem},
 		{"GET /traces", n.users(mayReadTraces), n.listTraces},

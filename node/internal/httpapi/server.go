@@ -10,6 +10,7 @@ import (
 	"graticule/node/internal/consoleapi"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
+	"graticule/node/internal/readiness"
 	"graticule/node/internal/replica"
 	"graticule/queryapi"
 	"graticule/replication/consensus"
@@ -20,6 +21,7 @@ type Server struct {
 	Deps
 
 	Query *queryapi.API
+	Drain readiness.Drain
 }
 
 // Deps is what a Server needs from the rest of the server. It is set once, before first use.
@@ -32,6 +34,7 @@ type Deps struct {
 	Console        *console.Site
 	ConsoleAPI     *consoleapi.Service
 	MetricsHandler func() http.Handler
+	Quorum         *readiness.Quorum
 	Config         Config
 }
 

@@ -70,7 +70,7 @@ func NewMetrics() Metrics {
 			Name: "graticule_consistency_check_timestamp_seconds", Help: "When that check ended.",
 		}, []string{"database"}),
 		Backups: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "graticule_backup_timestamp_seconds", Help: "When this server has last given a whole backup of the database, since it was started.",
+			Name: "graticule_backup_timestamp_seconds", Help: "When a backup of the database from this server was last stored, since the server was started.",
 		}, []string{"database"}),
 	}
 }

@@ -41,6 +41,5 @@ func (d *Replica) WriteBackup(w http.ResponseWriter) (began bool, err error) {
 	if err := backup.Write(w, m, dir); err != nil {
 		return true, err
 	}
-	d.n.Metrics.Backups.WithLabelValues(d.Def.Name).SetToCurrentTime()
 	return true, nil
 }

@@ -44,6 +44,9 @@ func (t *tx) outcome() error {
 func traceparent(metadata *graph.Map) string {
 	if metadata != nil {
 		if v, ok := metadata.Get("traceparent"); ok && v.Kind() == graph.KindString {
+			if state, ok := metadata.Get("tracestate"); ok && state.Kind() == graph.KindString {
+				return telemetry.WithTracestate(v.AsString(), state.AsString())
+			}
 			return v.AsString()
 		}
 	}

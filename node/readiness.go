@@ -1,0 +1,76 @@
+package node
+
+import (
+	"context"
+	"net"
+	"slices"
+	"sync"
+	"time"
+
+	"graticule/node/internal/local"
+	"graticule/node/internal/peer"
+	"graticule/node/internal/readiness"
+)
+
+// resolveWarnInterval is how often a server repeats that its own name does not resolve.
+const resolveWarnInterval = 30 * time.Second
+
+func (n *Node) newQuorum() *readiness.Quorum {
+	return &readiness.Quorum{
+		Silence: func() (time.Duration, bool) {
+			g := n.system.Group()
+			if g == nil || !slices.Contains(g.Members(), n.local.ID) {
+				return 0, false
+			}
+			return g.Silence(), true
+		},
+		Voters: n.system.LeaderCandidates,
+		KnowsLeader: func(ctx context.Context, server string) bool {
+			var leader string
+			err := n.peers.Call(ctx, server, peer.Request{Op: "leader", Database: local.SystemGroup}, &leader)
+			return err == nil && leader != ""
+		},
+	}
+}
+
+// drain fails the probes for DrainTime while the server serves as before. Load balancers send no new connections
+// after that, so the remaining clients can be moved.
+func (n *Node) drain() {
+	if n.cfg.DrainTime <= 0 {
+		return
+	}
+	n.local.Log.Info("draining", "for", n.cfg.DrainTime)
+	n.http.Drain.Begin()
+	time.Sleep(n.cfg.DrainTime)
+	ctx, cancel := context.WithTimeout(context.Background(), shutdownGrace)
+	defer cancel()
+	var wg sync.WaitGroup
+	if n.bolt != nil {
+		wg.Go(func() { n.bolt.Dismiss(ctx, shutdownGrace/2) })
+	}
+	for _, s := range n.httpServers {
+		s.SetKeepAlivesEnabled(false) // closes the idle connections
+	}
+	n.http.Drain.Wait(ctx)
+	wg.Wait()
+}
+
+// awaitOwnName waits until the advertised cluster address resolves. Its DNS record may be created after the server.
+func (n *Node) awaitOwnName(ctx context.Context) error {
+	host, _, _ := net.SplitHostPort(n.cfg.Cluster.Advertised) // validated
+	var warned time.Time
+	for {
+		_, err := net.DefaultResolver.LookupHost(ctx, host)
+		if err == nil {
+			return nil
+		}
+		if time.Since(warned) >= resolveWarnInterval {
+			warned = time.Now()
+			n.local.Log.Warn("waiting for the advertised cluster address to resolve: create its DNS record, "+
+				"or correct server.cluster.advertised_address", "host", host, "error", err)
+		}
+		if !local.Sleep(ctx, time.Second) {
+			return context.Cause(ctx)
+		}
+	}
+}
