@@ -2,6 +2,7 @@ package objectstore
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/md5"
 	"encoding/base64"
@@ -13,6 +14,8 @@ import (
 	"time"
 
 	"github.com/minio/minio-go/v7"
+
+	"graticule/internal/idle"
 )
 
 const (
@@ -26,27 +29,25 @@ const (
 
 // bucket is a Folder in object storage.
 type bucket struct {
-	client       *minio.Core
+	*connection
 	scheme, name string
 	prefix       string // empty, or ends with a slash
 }
 
-func openBucket(ctx context.Context, scheme, name, prefix string, transport http.RoundTripper) (Folder, error) {
+func (o Options) openBucket(ctx context.Context, scheme, name, prefix string) (Folder, error) {
 	b := &bucket{scheme: scheme, name: name}
 	if prefix != "" {
 		b.prefix = prefix + "/"
 	}
 	var err error
+	transport := o.Transport
 	if transport == nil {
 		if transport, err = minio.DefaultTransport(true); err != nil {
 			return nil, err
 		}
+		transport.(*http.Transport).ResponseHeaderTimeout = 0 // the idle timeout covers it
 	}
-	if scheme == "gs" {
-		b.client, err = googleClient(ctx, transport)
-	} else {
-		b.client, err = s3Client(transport)
-	}
+	b.connection, err = connect(ctx, scheme, idle.Transport{Base: transport, Timeout: cmp.Or(o.IdleTimeout, IdleTimeout)})
 	if err != nil {
 		return nil, err
 	}
@@ -61,18 +62,29 @@ func (b *bucket) Locate(name string) string {
 // of the file, and would publish a download that was cut off.
 func (b *bucket) Put(ctx context.Context, name string, r io.Reader) error {
 	key := b.prefix + name
-	upload, err := b.client.NewMultipartUpload(ctx, b.name, key, minio.PutObjectOptions{})
+	ctx, done := context.WithCancel(ctx)
+	defer done()
+	var upload string
+	err := b.call(ctx, func(ctx context.Context, client *minio.Core) (err error) {
+		upload, err = client.NewMultipartUpload(ctx, b.name, key, minio.PutObjectOptions{})
+		return err
+	})
 	if err != nil {
 		return fmt.Errorf("write %s: %w", b.Locate(name), err)
 	}
 	parts, err := b.putParts(ctx, key, upload, r)
 	if err == nil {
-		_, err = b.client.CompleteMultipartUpload(ctx, b.name, key, upload, parts, minio.PutObjectOptions{})
+		err = b.call(ctx, func(ctx context.Context, client *minio.Core) error {
+			_, err := client.CompleteMultipartUpload(ctx, b.name, key, upload, parts, minio.PutObjectOptions{})
+			return err
+		})
 	}
 	if err != nil {
 		cleanup, cancel := context.WithTimeout(context.WithoutCancel(ctx), abortTimeout)
 		defer cancel()
-		_ = b.client.AbortMultipartUpload(cleanup, b.name, key, upload) // leftover parts are invisible to readers
+		_ = b.call(cleanup, func(ctx context.Context, client *minio.Core) error { // leftover parts are invisible to readers
+			return client.AbortMultipartUpload(ctx, b.name, key, upload)
+		})
 		return fmt.Errorf("write %s: %w", b.Locate(name), err)
 	}
 	return nil
@@ -89,8 +101,12 @@ func (b *bucket) putParts(ctx context.Context, key, upload string, r io.Reader) 
 			return parts, err
 		}
 		sum := md5.Sum(buf.Bytes()) // the one checksum that every compatible server verifies
-		part, err := b.client.PutObjectPart(ctx, b.name, key, upload, len(parts)+1, bytes.NewReader(buf.Bytes()), n,
-			minio.PutObjectPartOptions{Md5Base64: base64.StdEncoding.EncodeToString(sum[:]), DisableContentSha256: true})
+		var part minio.ObjectPart
+		err = b.call(ctx, func(ctx context.Context, client *minio.Core) (err error) {
+			part, err = client.PutObjectPart(ctx, b.name, key, upload, len(parts)+1, bytes.NewReader(buf.Bytes()), n,
+				minio.PutObjectPartOptions{Md5Base64: base64.StdEncoding.EncodeToString(sum[:]), DisableContentSha256: true})
+			return err
+		})
 		if err != nil {
 			return nil, err
 		}
@@ -101,29 +117,34 @@ func (b *bucket) putParts(ctx context.Context, key, upload string, r io.Reader) 
 	}
 }
 
-func (b *bucket) Get(ctx context.Context, name string) (io.ReadCloser, error) {
-	r, _, _, err := b.client.GetObject(ctx, b.name, b.prefix+name, minio.GetObjectOptions{})
+func (b *bucket) List(ctx context.Context) (names []string, err error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	err = b.call(ctx, func(ctx context.Context, client *minio.Core) error {
+		names = nil
+		for object := range client.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: b.prefix}) {
+			if object.Err != nil {
+				return object.Err
+			}
+			if name := strings.TrimPrefix(object.Key, b.prefix); name != "" && !strings.Contains(name, "/") {
+				names = append(names, name)
+			}
+		}
+		return ctx.Err() // a cancelled listing just ends
+	})
 	if err != nil {
-		return nil, fmt.Errorf("read %s: %w", b.Locate(name), err)
+		return nil, fmt.Errorf("list %s: %w", b.Locate(""), err)
 	}
-	return r, nil
-}
-
-func (b *bucket) List(ctx context.Context) ([]string, error) {
-	var names []string
-	for object := range b.client.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: b.prefix}) {
-		if object.Err != nil {
-			return nil, fmt.Errorf("list %s: %w", b.Locate(""), object.Err)
-		}
-		if name := strings.TrimPrefix(object.Key, b.prefix); name != "" && !strings.Contains(name, "/") {
-			names = append(names, name)
-		}
-	}
-	return names, ctx.Err() // a cancelled listing just ends
+	return names, nil
 }
 
 func (b *bucket) Delete(ctx context.Context, name string) error {
-	if err := b.client.RemoveObject(ctx, b.name, b.prefix+name, minio.RemoveObjectOptions{}); err != nil {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	err := b.call(ctx, func(ctx context.Context, client *minio.Core) error {
+		return client.RemoveObject(ctx, b.name, b.prefix+name, minio.RemoveObjectOptions{})
+	})
+	if err != nil {
 		return fmt.Errorf("delete %s: %w", b.Locate(name), err)
 	}
 	return nil

@@ -22,29 +22,22 @@ const (
 	googleScope        = "https://www.googleapis.com/auth/devstorage.read_write"
 )
 
-// s3Client reads the variables that the AWS tools read.
-func s3Client(transport http.RoundTripper) (*minio.Core, error) {
-	region := cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"))
-	endpoint := cmp.Or(os.Getenv("AWS_ENDPOINT_URL_S3"), os.Getenv("AWS_ENDPOINT_URL"))
-	if region == "" && endpoint == "" {
-		return nil, errors.New("s3:// needs AWS_REGION (the bucket's region) or AWS_ENDPOINT_URL_S3 in the environment")
-	}
-	return newClient(cmp.Or(endpoint, "https://s3.amazonaws.com"), &minio.Options{
-		Transport: transport,
-		Region:    cmp.Or(region, "us-east-1"),
-		Creds:     credentials.NewChainCredentials(s3Credentials()),
-	})
+func s3Endpoint() string {
+	return cmp.Or(os.Getenv("AWS_ENDPOINT_URL_S3"), os.Getenv("AWS_ENDPOINT_URL"))
 }
 
-func s3Credentials() []credentials.Provider {
-	chain := []credentials.Provider{&credentials.EnvAWS{}, &credentials.FileAWSCredentials{}}
-	// The IAM provider falls back on the instance metadata service and does not read the variable that forbids it.
-	workload := cmp.Or(os.Getenv("AWS_WEB_IDENTITY_TOKEN_FILE"), os.Getenv("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"),
-		os.Getenv("AWS_CONTAINER_CREDENTIALS_FULL_URI"))
-	if workload != "" || !strings.EqualFold(os.Getenv("AWS_EC2_METADATA_DISABLED"), "true") {
-		chain = append(chain, &credentials.IAM{Client: &http.Client{Timeout: credentialsTimeout}})
+// s3Region returns the region to ask first, from the variables that the AWS tools read.
+func s3Region() (string, error) {
+	region := cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"))
+	if region == "" && s3Endpoint() == "" {
+		return "", errors.New("s3:// needs AWS_REGION or AWS_ENDPOINT_URL_S3 in the environment")
 	}
-	return chain
+	return cmp.Or(region, "us-east-1"), nil
+}
+
+func s3Client(transport http.RoundTripper, region string, source credentials.Provider) (*minio.Core, error) {
+	return newClient(cmp.Or(s3Endpoint(), "https://s3.amazonaws.com"),
+		&minio.Options{Transport: transport, Region: region, Creds: credentials.New(source)})
 }
 
 // googleClient uses Application Default Credentials. An emulator gets only credentials that are named explicitly.
@@ -57,6 +50,7 @@ func googleClient(ctx context.Context, transport http.RoundTripper) (*minio.Core
 		Transport: transport, Region: "auto", BucketLookup: minio.BucketLookupPath, Creds: credentials.NewStaticV4("", "", ""),
 	}
 	if emulator == "" || os.Getenv("GOOGLE_APPLICATION_CREDENTIALS") != "" {
+		ctx = context.WithValue(ctx, oauth2.HTTPClient, &http.Client{Timeout: credentialsTimeout})
 		tokens, err := google.DefaultTokenSource(ctx, googleScope)
 		if err != nil {
 			return nil, fmt.Errorf("find credentials for gs://: %w", err)

@@ -5,5 +5,6 @@
 // as S3 and accepts OAuth tokens. Endpoints and credentials come only from the process environment. A URI can come
 // from a Cypher statement, so it must not be able to send the process's credentials to another host.
 //
-// The package starts no goroutines and keeps no state between calls.
+// Every transfer has an idle timeout, a broken download is resumed, and an S3 bucket is followed to its region. The
+// package starts no goroutines.
 package objectstore

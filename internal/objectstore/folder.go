@@ -8,7 +8,17 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"time"
 )
+
+// IdleTimeout is how long a transfer may make no progress by default. A stalled request is tried once more.
+const IdleTimeout = 90 * time.Second
+
+// Options say how buckets are reached. The zero value uses a default transport and IdleTimeout.
+type Options struct {
+	Transport   http.RoundTripper
+	IdleTimeout time.Duration
+}
 
 // Folder is a directory, or a prefix in a bucket. Names contain no slash.
 type Folder interface {
@@ -28,7 +38,7 @@ type Folder interface {
 func IsURI(location string) bool { return strings.Contains(location, "://") }
 
 // OpenFolder opens a local path, s3://bucket/prefix or gs://bucket/prefix.
-func OpenFolder(ctx context.Context, location string) (Folder, error) {
+func (o Options) OpenFolder(ctx context.Context, location string) (Folder, error) {
 	if !IsURI(location) {
 		return directory(location), nil
 	}
@@ -36,19 +46,29 @@ func OpenFolder(ctx context.Context, location string) (Folder, error) {
 	if err != nil {
 		return nil, err
 	}
-	return openBucket(ctx, u.Scheme, u.Host, strings.Trim(u.Path, "/"), nil)
+	return o.openBucket(ctx, u.Scheme, u.Host, strings.Trim(u.Path, "/"))
+}
+
+// OpenFolder is that of the zero Options.
+func OpenFolder(ctx context.Context, location string) (Folder, error) {
+	return Options{}.OpenFolder(ctx, location)
+}
+
+// Open is that of the zero Options.
+func Open(ctx context.Context, location string) (io.ReadCloser, error) {
+	return Options{}.Open(ctx, location)
 }
 
 // Open opens one file by its local path, or as s3://bucket/key or gs://bucket/key.
-func Open(ctx context.Context, location string) (io.ReadCloser, error) {
+func (o Options) Open(ctx context.Context, location string) (io.ReadCloser, error) {
 	if !IsURI(location) {
 		return directory("").Get(ctx, location)
 	}
-	return OpenObject(ctx, location, nil)
+	return o.OpenObject(ctx, location)
 }
 
-// OpenObject opens s3://bucket/key or gs://bucket/key through transport, or through a default one if that is nil.
-func OpenObject(ctx context.Context, location string, transport http.RoundTripper) (io.ReadCloser, error) {
+// OpenObject opens s3://bucket/key or gs://bucket/key.
+func (o Options) OpenObject(ctx context.Context, location string) (io.ReadCloser, error) {
 	u, err := parse(location)
 	if err != nil {
 		return nil, err
@@ -56,7 +76,7 @@ func OpenObject(ctx context.Context, location string, transport http.RoundTrippe
 	if u.Path == "" || strings.HasSuffix(u.Path, "/") {
 		return nil, fmt.Errorf("%s names a folder, not a file", location)
 	}
-	b, err := openBucket(ctx, u.Scheme, u.Host, "", transport)
+	b, err := o.openBucket(ctx, u.Scheme, u.Host, "")
 	if err != nil {
 		return nil, err
 	}

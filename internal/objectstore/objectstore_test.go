@@ -142,7 +142,7 @@ func TestBadLocations(t *testing.T) {
 
 func TestInstanceMetadataCanBeDisabled(t *testing.T) {
 	startStorage(t)
-	for _, provider := range s3Credentials() {
+	for _, provider := range newChain().providers {
 		if _, ok := provider.(*credentials.IAM); ok {
 			t.Error("the chain would ask the metadata service")
 		}

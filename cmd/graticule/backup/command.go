@@ -21,6 +21,7 @@ type options struct {
 	stale, all bool
 	retention  retention
 	progress   time.Duration
+	storage    objectstore.Options
 }
 
 // Command gives the backup command.
@@ -53,12 +54,20 @@ func Command() *cobra.Command {
 	f.IntVar(&o.retention.count, "keep", 0, "after a successful backup, keep this many of the database and delete older ones")
 	f.IntVar(&o.retention.days, "keep-days", 0, "likewise, keep those of this many days; with --keep, what either one keeps")
 	f.DurationVar(&o.progress, "progress", 5*time.Second, "interval of progress lines on standard error; 0 for none")
+	c.PersistentFlags().DurationVar(&o.storage.IdleTimeout, "idle-timeout", objectstore.IdleTimeout,
+		"give up on a server or bucket that sends and takes nothing for this long")
+	c.PersistentPreRunE = func(*cobra.Command, []string) error {
+		if o.storage.IdleTimeout <= 0 {
+			return errors.New("--idle-timeout must be positive")
+		}
+		return nil
+	}
 	c.AddCommand(&cobra.Command{
 		Use: "check FILE…", Short: "Read backup files and tell whether they are whole", Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, files []string) error {
 			cmd.SilenceUsage = true
 			for _, file := range files {
-				m, err := check(cmd.Context(), file)
+				m, err := o.check(cmd.Context(), file)
 				if err != nil {
 					return fmt.Errorf("%s: %w", file, err)
 				}
@@ -71,14 +80,20 @@ func Command() *cobra.Command {
 }
 
 func tell(w io.Writer, file string, m backup.Meta) {
+	if m.Time.Unix() <= 0 { // no commit has given it a time
+		_, _ = fmt.Fprintf(w, "%s: database %s, empty (position %s)\n", file, m.Database, m.Position)
+		return
+	}
 	fmt.Fprintf(w, "%s: database %s up to %s (position %s)\n", file, m.Database, m.Time.Format(time.RFC3339), m.Position)
 }
 
-func check(ctx context.Context, file string) (backup.Meta, error) {
-	f, err := objectstore.Open(ctx, file)
+func (o *options) check(ctx context.Context, file string) (backup.Meta, error) {
+	f, err := o.storage.Open(ctx, file)
 	if err != nil {
 		return backup.Meta{}, err
 	}
 	defer f.Close()
-	return backup.Check(f)
+	source := &transfer{ReadCloser: f}
+	meta, err := backup.Check(source)
+	return meta, source.cause(err)
 }

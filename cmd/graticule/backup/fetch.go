@@ -27,7 +27,8 @@ func (o *options) run(cmd *cobra.Command, databases []string) error {
 	if err != nil {
 		return err
 	}
-	folder, err := objectstore.OpenFolder(cmd.Context(), o.to)
+	server = server.WithIdleTimeout(o.storage.IdleTimeout)
+	folder, err := o.storage.OpenFolder(cmd.Context(), o.to)
 	if err != nil {
 		return err
 	}
@@ -48,7 +49,8 @@ func (o *options) run(cmd *cobra.Command, databases []string) error {
 // allDatabases reads the names from a backup of system. SHOW DATABASES would silently leave out those that the
 // user may back up but not access.
 func (o *options) allDatabases(cmd *cobra.Command, server *httpclient.Client) ([]string, error) {
-	system, err := readSystem(o.download(cmd.Context(), server, systemDatabase))
+	body, _, err := o.download(cmd.Context(), server, systemDatabase)
+	system, err := readSystem(body, err)
 	if err != nil {
 		return nil, err
 	}
@@ -77,17 +79,18 @@ func readSystem(r io.ReadCloser, err error) (*export.System, error) {
 
 func (o *options) backUp(cmd *cobra.Command, server *httpclient.Client, folder objectstore.Folder, database string) error {
 	ctx := cmd.Context()
-	body, err := o.download(ctx, server, database)
+	response, sender, err := o.download(ctx, server, database)
 	if err != nil {
 		return err
 	}
+	body := &transfer{ReadCloser: response}
 	defer func() { _ = body.Close() }()
 
 	// The file is named after the database in the header, since the name asked for may be an alias.
 	var header bytes.Buffer
 	meta, err := backup.ReadMeta(io.TeeReader(body, &header))
 	if err != nil {
-		return err
+		return body.cause(err)
 	}
 	name := meta.FileName(time.Now())
 	written, ok := parseName(name)
@@ -96,9 +99,12 @@ func (o *options) backUp(cmd *cobra.Command, server *httpclient.Client, folder o
 	}
 	source := withProgress(io.MultiReader(&header, body), cmd.ErrOrStderr(), database, o.progress)
 	if err := putVerified(ctx, folder, name, source); err != nil {
-		return err
+		return body.cause(err)
 	}
 	tell(cmd.OutOrStdout(), folder.Locate(name), meta)
+	if err := confirm(ctx, sender, meta.Database); err != nil {
+		cmd.PrintErrf("%s: the backup is stored, but the server's metric will not show it: %v\n", database, err)
+	}
 	return o.retention.apply(ctx, folder, written, cmd.ErrOrStderr())
 }
 
@@ -116,16 +122,16 @@ func putVerified(ctx context.Context, folder objectstore.Folder, name string, so
 	return <-stored
 }
 
-// download asks the given server, and if that has no replica, the servers that do.
-func (o *options) download(ctx context.Context, server *httpclient.Client, database string) (io.ReadCloser, error) {
-	target := "db/" + url.PathEscape(database) + "/backup"
+// download asks the given server, and if that has no replica, the servers that do. It returns the one that sends.
+func (o *options) download(ctx context.Context, server *httpclient.Client, database string) (io.ReadCloser, *httpclient.Client, error) {
+	target := "db/" + url.PathEscape(database) + "/backup?confirm=true"
 	if o.stale {
-		target += "?stale=true"
+		target += "&stale=true"
 	}
 	body, err := server.Do(ctx, http.MethodGet, target, nil)
 	var refusal *httpclient.StatusError
 	if !errors.As(err, &refusal) || refusal.Code != http.StatusMisdirectedRequest {
-		return body, err
+		return body, server, err
 	}
 	hosts, lookup := server.System(ctx,
 		"SHOW SERVERS YIELD httpAddress, httpsAddress, hosting, modeConstraint WHERE $name IN hosting "+
@@ -133,14 +139,11 @@ func (o *options) download(ctx context.Context, server *httpclient.Client, datab
 		map[string]any{"name": strings.ToLower(database)})
 	failures := []error{err, lookup}
 	for _, host := range hosts {
-		address := host.Text("httpAddress")
-		if server.Secure() {
-			address = host.Text("httpsAddress")
-		}
-		if body, err = server.At(address).Do(ctx, http.MethodGet, target, nil); err == nil {
-			return body, nil
+		other := server.At(server.Address(host))
+		if body, err = other.Do(ctx, http.MethodGet, target, nil); err == nil {
+			return body, other, nil
 		}
 		failures = append(failures, err)
 	}
-	return nil, errors.Join(failures...)
+	return nil, nil, errors.Join(failures...)
 }

@@ -153,7 +153,7 @@ func selectDatabases(system *export.System, newest map[string]string, names []st
 
 // checkConflicts fails before anything is changed.
 func (o *restoreOptions) checkConflicts(ctx context.Context, server *httpclient.Client, databases []export.Database) error {
-	existing, err := server.System(ctx, "SHOW DATABASES YIELD name", nil)
+	existing, err := server.WithIdleTimeout(objectstore.IdleTimeout).System(ctx, "SHOW DATABASES YIELD name", nil)
 	if err != nil {
 		return err
 	}
@@ -233,6 +233,7 @@ func restoreSystem(ctx context.Context, server *httpclient.Client, system *expor
 		return err
 	}
 	var reply struct{ Skipped []string }
+	server = server.WithIdleTimeout(objectstore.IdleTimeout)
 	if err := server.Call(ctx, http.MethodPost, "db/system/restore", body, &reply); err != nil {
 		return fmt.Errorf("restore system: %w", err)
 	}

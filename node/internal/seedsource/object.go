@@ -14,5 +14,5 @@ func (o Opener) Object(ctx context.Context, uri string) (io.ReadCloser, error) {
 	if o.Confined {
 		return nil, errors.New("seeds in object storage need the SERVER MANAGEMENT privilege")
 	}
-	return objectstore.OpenObject(ctx, uri, o.transport())
+	return objectstore.Options{Transport: o.transport(), IdleTimeout: o.IdleTimeout}.OpenObject(ctx, uri)
 }

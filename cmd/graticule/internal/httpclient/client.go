@@ -14,6 +14,7 @@ import (
 	"net/url"
 	"os"
 	"strings"
+	"time"
 
 	"github.com/spf13/pflag"
 )
@@ -33,7 +34,9 @@ func (f *Flags) Register(set *pflag.FlagSet) {
 type Client struct {
 	base           *url.URL
 	user, password string
-	http           *http.Client
+	transport      *http.Transport
+	clusterName    string // the host that the user gave
+	idleTimeout    time.Duration
 }
 
 // Client returns a client of the server at address, which is host:port or a URL.
@@ -47,7 +50,7 @@ func (f *Flags) Client(address string) (*Client, error) {
 	}
 	transport := http.DefaultTransport.(*http.Transport).Clone()
 	c := &Client{
-		base: base, http: &http.Client{Transport: transport},
+		base: base, transport: transport, clusterName: base.Hostname(),
 		user: cmp.Or(f.user, os.Getenv("NEO4J_USERNAME")), password: cmp.Or(f.password, os.Getenv("NEO4J_PASSWORD")),
 	}
 	if f.authFile != "" {
@@ -112,7 +115,7 @@ func (c *Client) Do(ctx context.Context, method, target string, jsonBody []byte)
 	if c.user != "" {
 		request.SetBasicAuth(c.user, c.password)
 	}
-	response, err := c.http.Do(request)
+	response, err := c.send(request)
 	if err != nil {
 		return nil, err
 	}
