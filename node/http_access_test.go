@@ -25,13 +25,15 @@ var httpAccessRules = map[string]struct {
 	anyHost  bool
 	requests []string
 }{
-	"GET /{$}":                 {allCallers, false, []string{"GET /"}},
-	"GET /live":                {allCallers, true, []string{"GET /live", "HEAD /live"}},
-	"GET /ready":               {allCallers, true, []string{"GET /ready", "GET /ready?quorum=true"}},
-	"GET /dbms/cluster/status": {validUsers, false, []string{"GET /dbms/cluster/status"}},
-	"GET /metrics":             {validUsers, false, []string{"GET /metrics"}},
-	"GET /traces":              {"neo4j restricted auditor", false, []string{"GET /traces"}},
-	"GET /traces/{id}":         {"neo4j restricted auditor", false, []string{"GET /traces/00"}},
+	"GET /{$}":                         {allCallers, false, []string{"GET /"}},
+	"GET /live":                        {allCallers, true, []string{"GET /live", "HEAD /live"}},
+	"GET /ready":                       {allCallers, true, []string{"GET /ready", "GET /ready?quorum=true"}},
+	"GET /dbms/cluster/status":         {validUsers, false, []string{"GET /dbms/cluster/status"}},
+	"GET /metrics":                     {validUsers, false, []string{"GET /metrics"}},
+	"GET /diagnostics":                 {"neo4j restricted operator", false, []string{"GET /diagnostics"}},
+	"GET /diagnostics/profiles/{name}": {"neo4j restricted operator", false, []string{"GET /diagnostics/profiles/goroutine"}},
+	"GET /traces":                      {"neo4j restricted auditor", false, []string{"GET /traces"}},
+	"GET /traces/{id}":                 {"neo4j restricted auditor", false, []string{"GET /traces/00"}},
 	"GET /db/{database}/cluster/{question}": {dataReaders + " operator", true, []string{
 		"GET /db/vault/cluster/available", "GET /db/vault/cluster/writable", "GET /db/vault/cluster/read-only",
 		"GET /db/safe/cluster/status",

@@ -24,6 +24,7 @@ import (
 	"graticule/node/internal/auth"
 	"graticule/node/internal/clusterkey"
 	"graticule/node/internal/controller"
+	"graticule/node/internal/diagnostics"
 	"graticule/node/internal/httpapi"
 	"graticule/node/internal/local"
 	"graticule/node/internal/observe"
@@ -63,6 +64,7 @@ type Node struct {
 
 	bolt        *bolt.Server // nil until it listens
 	httpServers []*http.Server
+	recentLog   diagnostics.Log
 
 	mu sync.Mutex
 }
@@ -74,7 +76,7 @@ func New(cfg Config) (*Node, error) {
 		return nil, err
 	}
 	n := &Node{cfg: cfg}
-	n.local.Log, n.local.ConfiguredName, n.local.DataDir = cfg.Logger, cfg.Name, cfg.DataDir
+	n.local.Log, n.local.ConfiguredName, n.local.DataDir = n.recentLog.Tee(cfg.Logger), cfg.Name, cfg.DataDir
 	n.local.EmulatedRTT = emulated(cfg.Emulate).RTT
 	n.wire()
 	n.replicas.Init()

@@ -143,6 +143,7 @@ func (n *Node) wire() {
 		Replicas:       &n.replicas,
 		MetricsHandler: n.metricsHandler,
 		Quorum:         n.newQuorum(),
+		Diagnose:       n.diagnose,
 		Console:        console.New(console.Config{NoAuth: cfg.NoAuth, Fallback: queryapi.Console}),
 		ConsoleAPI: &consoleapi.Service{
 			Resources: &n.local,

@@ -15,9 +15,13 @@ import (
 	"graticule/cmd/graticule/bench"
 	"graticule/cmd/graticule/config"
 	"graticule/cmd/graticule/csvimport"
+	"graticule/cmd/graticule/decommission"
 	"graticule/cmd/graticule/demo"
+	"graticule/cmd/graticule/diagnose"
 	"graticule/cmd/graticule/health"
 	"graticule/cmd/graticule/migrate"
+	"graticule/cmd/graticule/neo4jadmin"
+	"graticule/cmd/graticule/rollout"
 	"graticule/cmd/graticule/server"
 	"graticule/cmd/graticule/shell"
 )
@@ -50,10 +54,14 @@ func command(called string) *cobra.Command {
 	root := &cobra.Command{
 		Use:           "graticule",
 		Short:         "A geo-distributed graph database for Neo4j drivers and Cypher",
+		Version:       version,
 		SilenceErrors: true,
 	}
 	root.AddCommand(server.Command(), backup.Command(), bench.Command(), demo.Command(), config.Command(), csvimport.Command(), shell.Command(), versionCommand())
 	root.AddCommand(csvimport.DatabaseCommand(), migrate.Command())
 	root.AddCommand(backup.RestoreCommand(), health.Command())
+	root.AddCommand(diagnose.Command(), rollout.Command(), decommission.Command())
+	neo4jadmin.Register(root)
+	failUnknown(root)
 	return root
 }

@@ -51,7 +51,7 @@ func Command() *cobra.Command {
 
 // DatabaseCommand gives `graticule database`, under which the import has the place that it has in neo4j-admin.
 func DatabaseCommand() *cobra.Command {
-	c := &cobra.Command{Use: "database", Short: "Run a command line of `neo4j-admin database import full`"}
+	c := &cobra.Command{Use: "database", Short: "Run a command line of `neo4j-admin database`"}
 	c.AddCommand(Command())
 	return c
 }

@@ -58,6 +58,7 @@ var places = []place{
 	{"node/internal/clusterkey", 6, 0},
 	{"node/internal/querystats", 6, 0},
 	{"node/internal/redact", 6, 0},
+	{"node/internal/diagnostics", 6, 0},
 	{"node/internal/readiness", 6, 0},
 	{"node/internal/seedsource", 6, 0},
 	{"node/internal/consistency", 6, 0},
@@ -82,7 +83,11 @@ var places = []place{
 	{"node", 6, 200},
 
 	{"cmd", 7, 0},
-	{"cmd/graticule", 7, 2}, // its commands stand in folders below
+	{"cmd/graticule", 7, 3}, // its commands stand in folders below
+	{"cmd/graticule/neo4jadmin", 7, 2},
+	{"cmd/graticule/diagnose", 7, 1},
+	{"cmd/graticule/rollout", 7, 1},
+	{"cmd/graticule/decommission", 7, 1},
 	{"cmd/graticule/internal/httpclient", 7, 0},
 	{"cmd/graticule/backup", 7, 1},
 	{"cmd/graticule/health", 7, 1},

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"graticule/node/internal/auth"
+	"graticule/node/internal/diagnostics"
 	"graticule/node/internal/failure"
 	"graticule/status"
 )
@@ -41,6 +42,8 @@ func (n *Server) Routes() []httpRoute {
 		{"POST /db/system/backup/stored", n.users(mayBackUpSystem), n.backupStored},
 		{"GET /db/system/backup", n.users(mayBackUpSystem), n.serveSystemBackup},
 		{"POST /db/system/restore", n.users(mayRestoreSystem), n.restoreSystem},
+		{"GET /diagnostics", n.users(mayDiagnose), n.serveDiagnostics},
+		{"GET /diagnostics/profiles/{name}", n.users(mayDiagnose), diagnostics.ServeProfile},
 		{"GET /traces", n.users(mayReadTraces), n.listTraces},
 		{"GET /traces/{id}", n.users(mayReadTraces), n.showTrace},
 		{"/db/{database}/query/v2", n.perStatement, n.serveQuery},

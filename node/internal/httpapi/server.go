@@ -8,6 +8,7 @@ import (
 	"graticule/console"
 	"graticule/node/internal/auth"
 	"graticule/node/internal/consoleapi"
+	"graticule/node/internal/diagnostics"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
 	"graticule/node/internal/readiness"
@@ -35,6 +36,7 @@ type Deps struct {
 	ConsoleAPI     *consoleapi.Service
 	MetricsHandler func() http.Handler
 	Quorum         *readiness.Quorum
+	Diagnose       func(show func(setting string) bool) diagnostics.Report
 	Config         Config
 }
 

@@ -1,0 +1,17 @@
+package httpapi
+
+import (
+	"net/http"
+
+	"graticule/node/internal/auth"
+)
+
+var mayDiagnose = allOf("server_management")
+
+// serveDiagnostics shows the settings that SHOW SETTINGS would show the caller.
+func (n *Server) serveDiagnostics(w http.ResponseWriter, r *http.Request) {
+	g, loggedIn := r.Context().Value(grantsKey{}).(*auth.Grants)
+	writeJSON(w, n.Diagnose(func(setting string) bool {
+		return !loggedIn || g.Set == nil || g.Set.On("show_setting", "SETTING", setting)
+	}))
+}
