@@ -3,6 +3,7 @@ package cypher
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"runtime/debug"
@@ -135,6 +136,11 @@ func (e *Engine) faulted(err *error) {
 		return
 	}
 	if *err = exec.Excess(r); *err != nil {
+		return
+	}
+	var known *status.Error
+	if cause, ok := r.(error); ok && errors.As(cause, &known) { // the store has met a damaged page, and has logged it
+		*err = known
 		return
 	}
 	if e.Log != nil {

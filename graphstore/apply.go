@@ -7,10 +7,12 @@ import (
 	"math"
 	"slices"
 	"sync"
+	"syscall"
 
 	"github.com/tidwall/btree"
 
 	"graticule/graph"
+	"graticule/graphstore/internal/paged"
 	"graticule/replication"
 )
 
@@ -47,13 +49,29 @@ func DecodeLease(b []byte) (nodes, rels uint32, err error) {
 
 // Apply applies entries; see replication.StateMachine.
 func (s *Store) Apply(entries []replication.Entry) ([]replication.Result, error) {
+	results, err := s.apply(entries)
+	if errors.Is(err, errUnsaved) && s.suspectAfter(err) { // nothing was applied, and a damaged table may be why
+		if err = s.mend(s.working); err == nil || errors.Is(err, syscall.ENOSPC) {
+			results, err = s.apply(entries)
+		}
+	}
+	if cause := s.damage.stopped(); err != nil && cause != nil && s.cfg.OnDamage != nil {
+		err = fmt.Errorf("%w: %w", replication.ErrStopped, cause)
+	}
+	return results, err
+}
+
+var errUnsaved = errors.New("earlier entries are not saved")
+
+func (s *Store) apply(entries []replication.Entry) (_ []replication.Result, err error) {
 	s.applyMu.Lock()
 	defer s.applyMu.Unlock()
+	defer paged.Catch(&err)
 	if err := s.resumeRestore(); err != nil {
 		return nil, err
 	}
 	if err := s.keepUp(); err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%w: %w", errUnsaved, err)
 	}
 	results := make([]replication.Result, len(entries))
 	for from := 0; from < len(entries); {
@@ -98,6 +116,7 @@ func (s *Store) applyAll(entries []replication.Entry, results []replication.Resu
 			continue
 		}
 		st.position.Term, st.position.Index = e.Term, e.Index
+		st.touched.logged += len(e.Data)
 		if bad[i] != nil {
 			results[i].Err = bad[i]
 			continue
@@ -144,7 +163,9 @@ func (s *Store) applyAll(entries []replication.Entry, results []replication.Resu
 				results[i].Value = AppliedInfo{Index: first, Duplicate: true}
 				continue
 			}
-			if err := st.replaySafely(c.Changeset); err != nil {
+			if err := st.replaySafely(c.Changeset); errors.Is(err, ErrDamaged) {
+				return -1, err
+			} else if err != nil {
 				if cause := s.stopCause(&c, err); cause != nil {
 					return -1, s.stoppedAt(e, cause)
 				}
@@ -161,6 +182,7 @@ func (s *Store) applyAll(entries []replication.Entry, results []replication.Resu
 	if st.position == current.position {
 		return -1, nil
 	}
+	st.pack() // first: if it meets a damaged page, the commits must not count as seen
 	s.publish(st, s.seen.record(ids))
 	s.startWork(st)
 	s.applied.Advance(st.position.Index)

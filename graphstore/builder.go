@@ -160,7 +160,7 @@ func (b *Builder) finish() error {
 	batch := b.store.db.NewBatch()
 	errs := []error{batch.Set([]byte{prefixMeta}, b.st.appendMeta(nil), nil)}
 	for kind := range b.st.tokens {
-		for id, name := range b.st.tokens[kind].names {
+		for id, name := range b.st.tokens[kind].all() {
 			key := binary.BigEndian.AppendUint32([]byte{prefixToken, byte(kind)}, uint32(id))
 			errs = append(errs, batch.Set(key, []byte(name), nil))
 		}

@@ -18,6 +18,8 @@ type PageCacheStats struct {
 
 	Misses, Evictions       int64 // in pages
 	BytesRead, BytesWritten int64
+
+	LiveFileBytes int64 // the part of FileBytes that holds pages in use
 }
 
 // Stats returns the current figures.

@@ -2,10 +2,12 @@ package graphstore
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"slices"
 
 	"graticule/graph"
+	"graticule/graphstore/internal/paged"
 	"graticule/replication"
 )
 
@@ -112,7 +114,7 @@ func newRecorder(s *state) recorder {
 	var r recorder
 	r.b = append(r.b, 1) // the first version that has all operations used so far
 	for k := range s.tokens {
-		r.base[k] = uint32(len(s.tokens[k].names))
+		r.base[k] = uint32(s.tokens[k].len())
 		r.b = binary.AppendUvarint(r.b, uint64(r.base[k]))
 	}
 	return r
@@ -151,7 +153,10 @@ func (r *recorder) value(v graph.Value) error {
 // replaySafely is replay that turns a panic into an error, which stops this replica instead of the whole server.
 func (s *state) replaySafely(changeset []byte) (err error) {
 	defer func() {
-		if p := recover(); p != nil {
+		p := recover()
+		if fault, ok := p.(*paged.Fault); ok && errors.Is(fault, ErrDamaged) {
+			err = fault
+		} else if p != nil {
 			err = fmt.Errorf("%w: replay ended in %v", errUndecodable, p)
 		}
 	}()
@@ -171,7 +176,7 @@ func (s *state) replay(changeset []byte) error {
 	var base [tokenKinds]uint32
 	for k := range base {
 		base[k] = uint32(r.uvarint())
-		if int(base[k]) > len(s.tokens[k].names) {
+		if int(base[k]) > s.tokens[k].len() {
 			return ErrBadChangeset
 		}
 	}

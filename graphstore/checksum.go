@@ -47,6 +47,7 @@ func (s *Store) pinState() {
 		return
 	}
 	index, snapshot, open := s.Applied().Index, s.db.NewSnapshot(), s.working
+	repairs := s.damage.repairs.Load()
 	requested := make(chan struct{})
 	p := &pin{request: sync.OnceFunc(func() { close(requested) }), done: make(chan struct{}), err: ErrNoChecksum}
 	s.pins.Store(index, p)
@@ -54,6 +55,10 @@ func (s *Store) pinState() {
 		select {
 		case <-requested:
 			p.sum, p.err = checksum(open, snapshot)
+			if s.damage.repairs.Load() != repairs { // a repair removes keys from snapshots too
+				p.err = errors.Join(p.err, ErrNoChecksum)
+			}
+			s.suspectAfter(p.err)
 		case <-time.After(pinTimeout):
 		case <-open.Done():
 		}

@@ -7,14 +7,19 @@
 // operations (changeset.go) and the hashes of what it read and wrote (footprint.go). Prepare turns that into a Commit;
 // the leader checks it against its Window (window.go) and replicates it; Apply (apply.go) replays the operations on a
 // fork of the newest state and publishes the fork. The touched records and the applied position follow some
-// milliseconds later in one Pebble batch (save.go). Pebble is not synced on its own: the raft log is, and a crash
+// milliseconds later in one Pebble batch (save.go). Pebble is synced only in pauses: the raft log always is, and a crash
 // replays it from the position in the batch.
 //
 // Start. A manifest (manifest.go) names the pages of one saved state, and a journal (journal.go) the records saved
 // since. Open reads both (load.go); if they do not lead to Pebble's position it rebuilds the pages (rebuild.go).
 //
-// Goroutines: one that saves and one that writes a manifest while there is need, and those that fill indexes
-// (populate.go). Locks: Store.applyMu (Apply, Checkpoint, Restore) before pageFiles.writing before unsaved.saving
+// Damage. Records and pages are two copies of the graph, and each repairs the other (damage.go): a damaged table is
+// written again from the pages while the store runs (repair.go), and damaged pages are rebuilt at the next Open.
+//
+// Goroutines: three that repair, sync and reclaim space (upkeep.go); one that saves and one that writes a manifest
+// while there is need; and those that fill indexes (populate.go).
+//
+// Locks: damage.mending before Store.applyMu (Apply, Checkpoint, Restore) before pageFiles.writing before unsaved.saving
 // before unsaved.mu, and before the lock table's; the state pointer is atomic. Readers lock only on a cache miss.
 //
 // It must not import raft, transport, cypher or any floor above.

@@ -5,14 +5,18 @@ import (
 	"fmt"
 
 	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"graticule/replication"
 )
 
 // Found makes the checkpoint in dir, of any database, the first state of a new one.
 // Everything stays but what speaks of the old log: its position, and which commits
-// stand in it.
+// stand in it. It first reads and decodes every record, so that damage is found before a replica depends on it.
 func Found(dir string, incarnation uint64) error {
+	if err := verifyRecords(vfs.Default, dir); err != nil {
+		return fmt.Errorf("read the first state: %w", err)
+	}
 	s := &Store{cfg: Config{Dir: dir}.withDefaults()}
 	o := s.options()
 	o.ErrorIfNotExists = true

@@ -248,7 +248,7 @@ func TestGoldenStore(t *testing.T) {
 	st := s.state.Load()
 	all := touched{schema: true}
 	for k := range st.tokens {
-		for id := range st.tokens[k].names {
+		for id := range st.tokens[k].len() {
 			all.tokens = append(all.tokens, touchedToken{tokenKind(k), uint32(id)})
 		}
 	}

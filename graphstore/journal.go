@@ -13,7 +13,7 @@ import (
 
 // The journal lists the ids of the records that were saved since the manifest, so that a start after a crash reads
 // only those. An entry is written before its Pebble batch and names the metadata record before and after it. Ids too
-// many do no harm. Entries are not synced: a missing one breaks the chain, and the pages are rebuilt.
+// many do no harm. Entries are synced only in pauses: a missing one breaks the chain, and a start compares all records.
 type journal struct {
 	folder
 	active  bool   // a manifest exists or is being written
@@ -139,4 +139,11 @@ func readSegment(b []byte, reached map[string]bool, t *touched) {
 			reached[to] = r.err == nil
 		}
 	}
+}
+
+func (j *journal) sync() error {
+	if j.out == nil {
+		return nil
+	}
+	return j.out.Sync()
 }

@@ -1,10 +1,12 @@
 package graphstore
 
 import (
+	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io/fs"
+	"math"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -15,7 +17,7 @@ import (
 
 // load returns the state of the records: from the manifest and the journal if they lead there, else by a rebuild.
 func (s *Store) load() (*state, *pageFiles, error) {
-	if err := s.cfg.folder().remove(ingestName); err != nil {
+	if err := s.cfg.folder().removePrefixed(ingestName); err != nil {
 		return nil, nil, err
 	}
 	metadata, err := s.loadMetadata()
@@ -25,6 +27,11 @@ func (s *Store) load() (*state, *pageFiles, error) {
 	st, p, err := s.loadWith(metadata, s.resume)
 	if err == nil {
 		return st, p, nil
+	}
+	if s.cfg.folder().has(manifestName) { // these pages may be the last copy of what a damaged table held
+		if err := s.verifyTables(context.Background(), nil, nil); err != nil {
+			return nil, nil, err
+		}
 	}
 	if !errors.Is(err, fs.ErrNotExist) {
 		s.cfg.Logger.Warn("the page files cannot be used and are rebuilt from the records", "store", s.cfg.Dir, "cause", err)
@@ -45,7 +52,7 @@ func (s *Store) load() (*state, *pageFiles, error) {
 
 // loadWith has fill put the graph into a copy of metadata, and opens the indexes that are missing then.
 func (s *Store) loadWith(metadata *state, fill func(*state, *pageFiles) error) (_ *state, _ *pageFiles, err error) {
-	st, p := metadata.fork(), newPageFiles(s.cfg)
+	st, p := metadata.fork(), s.newPageFiles()
 	defer func() {
 		if err != nil {
 			p.close()
@@ -69,30 +76,29 @@ func (s *Store) loadWith(metadata *state, fill func(*state, *pageFiles) error) (
 }
 
 // loadMetadata reads everything except nodes and relationships.
-func (s *Store) loadMetadata() (_ *state, err error) {
+func (s *Store) loadMetadata() (*state, error) {
 	st := newState()
 	st.position.Incarnation = s.cfg.Incarnation
 	s.seen = newDedupe()
-	it, err := s.db.NewIter(nil)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { err = errors.Join(err, it.Close()) }()
 	var defs *schema
-	for it.First(); it.Valid(); {
-		key := it.Key()
-		if key[0] == prefixNode || key[0] == prefixRel {
-			it.SeekGE([]byte{key[0] + 1})
-			continue
-		}
-		value, err := it.ValueAndErr()
-		if err == nil {
-			err = st.loadKey(key, value, &s.seen, &defs)
-		}
+	// The bounds keep Pebble away from the tables of nodes and relationships, which may be damaged and can be repaired.
+	for _, keys := range [][2][]byte{{nil, {prefixNode}}, {{prefixNode + 1}, {prefixRel}}, {{prefixRel + 1}, nil}} {
+		it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: keys[0], UpperBound: keys[1]})
 		if err != nil {
-			return nil, fmt.Errorf("key %x: %w", key, err)
+			return nil, err
 		}
-		it.Next()
+		for it.First(); it.Valid(); it.Next() {
+			value, err := it.ValueAndErr()
+			if err == nil {
+				err = st.loadKey(it.Key(), value, &s.seen, &defs)
+			}
+			if err != nil {
+				return nil, errors.Join(fmt.Errorf("key %x: %w", it.Key(), err), it.Close())
+			}
+		}
+		if err := it.Close(); err != nil {
+			return nil, err
+		}
 	}
 	s.seen.sortTokens()
 	if defs != nil {
@@ -125,6 +131,14 @@ func (s *Store) resume(st *state, p *pageFiles) error {
 	}
 	to := string(st.appendMeta(nil))
 	t, err := p.journal.resume(from, to)
+	if errors.Is(err, errJournalGap) && precedes(from, st) {
+		s.cfg.Logger.Warn("the page journal is incomplete; the pages are compared with all records", "store", s.cfg.Dir)
+		p.schedule.backlog = manifestBacklog
+		if err := reconcile(s.db, prefixNode, &st.nodes, p.file, st.putNode); err != nil {
+			return err
+		}
+		return reconcile(s.db, prefixRel, &st.rels, p.file, st.putRel)
+	}
 	if err != nil || from == to {
 		return err
 	}
@@ -133,6 +147,35 @@ func (s *Store) resume(st *state, p *pageFiles) error {
 		return err
 	}
 	return readRecords(s.db, prefixRel, t.rels.sorted(), st.putRel)
+}
+
+// precedes reports whether a metadata record is of an earlier state of the same log as st. Only then does st have all
+// the tokens that it had.
+func precedes(meta string, st *state) bool {
+	var earlier state
+	earlier.loadMeta(&reader{b: []byte(meta)})
+	return earlier.position.Incarnation == st.position.Incarnation && earlier.position.Index < st.position.Index
+}
+
+// reconcile calls put for each row that differs from its record, with "" if it has none. That reads everything once,
+// like a rebuild, but keeps the indexes, which can cost far more.
+func reconcile[ID ~uint64](db *pebble.DB, prefix byte, rows *rowTable, f *paged.File, put func(ID, row)) error {
+	var next uint64
+	deleteBelow := func(end uint64) {
+		for id, ok := rows.Next(next); ok && id < end; id, ok = rows.Next(id + 1) {
+			put(ID(id), "")
+		}
+	}
+	err := scanRecords(db, prefix, new(recordReader), f, func(id uint64, r row) {
+		if deleteBelow(id); rows.get(id) != r {
+			put(ID(id), r)
+		}
+		next = id + 1
+	})
+	if err == nil {
+		deleteBelow(math.MaxUint64)
+	}
+	return err
 }
 
 // readRecords calls put with the row of each id, "" if it has no record.

@@ -66,7 +66,8 @@ func (s *Store) refreshManifest() bool {
 	if s.small() {
 		return true
 	}
-	if s.cfg.Room != nil && s.cfg.Room.Err() != nil {
+	// On a full disk a manifest is what frees the pages of deleted data, but it must fit.
+	if st := s.state.Load(); s.cfg.Room.Err() != nil && uint64(st.file.ManifestCost(st.encode)) > s.cfg.Room.Free()/4 {
 		return false
 	}
 	err := s.writeManifest()

@@ -2,7 +2,6 @@ package graphstore
 
 import (
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
 	"strings"
@@ -70,13 +69,22 @@ func (f folder) removePages() error {
 	if err := f.remove(manifestName); err != nil {
 		return err
 	}
+	return f.removePrefixed(pagesPrefix)
+}
+
+func (f folder) removePrefixed(prefix string) error {
 	names, err := f.fs.List(f.dir)
 	for _, name := range names {
-		if strings.HasPrefix(name, pagesPrefix) {
+		if strings.HasPrefix(name, prefix) {
 			err = errors.Join(err, f.remove(name))
 		}
 	}
 	return err
+}
+
+func (f folder) has(name string) bool {
+	_, err := f.fs.Stat(f.path(name))
+	return err == nil
 }
 
 // pageFiles are the derived files from one Open or Restore until the next Restore or Close.
@@ -94,20 +102,21 @@ type pageFiles struct {
 	schedule manifestSchedule // guarded by applyMu
 }
 
-func newPageFiles(cfg Config) *pageFiles {
+func (s *Store) newPageFiles() *pageFiles {
+	cfg := s.cfg
 	p := &pageFiles{folder: cfg.folder(), journal: journal{folder: cfg.folder()}}
 	p.file = paged.NewFile(paged.FileConfig{
 		Cache: cfg.PageCache.cache,
+		Churn: s.upkeep.garbage,
 		Open: func() (paged.Device, error) {
-			return p.fs.OpenReadWrite(p.path(pagesName), vfs.WriteCategoryUnspecified)
+			f, err := p.fs.OpenReadWrite(p.path(pagesName), vfs.WriteCategoryUnspecified)
+			return sparseFile{f}, err
 		},
 		OnFault: func(err error) error {
 			if !p.serving.Load() {
 				return err
 			}
-			err = fmt.Errorf("%s: %w; the next start rebuilds this file from the records", p.path(pagesName), err)
-			cfg.OnFatal(errors.Join(err, p.discardManifest()))
-			return err
+			return s.pageFault(p, err)
 		},
 	})
 	p.release = sync.OnceFunc(p.file.Release)

@@ -156,7 +156,10 @@ func (s *Store) startWork(st *state) {
 		s.busy[id] = true
 		ctx := s.working
 		s.workers.Go(func() {
-			work(ctx)
+			if err := catching(func() { work(ctx) }); err != nil { // the index stays busy: another try would fail too
+				s.cfg.Logger.Error("an index cannot be built", "store", s.cfg.Dir, "error", err)
+				return
+			}
 			s.applyMu.Lock()
 			defer s.applyMu.Unlock()
 			delete(s.busy, id)
@@ -197,17 +200,27 @@ func (s *Store) fill(ctx context.Context, id graph.IndexID, p *population) {
 			base = st
 			continue
 		}
-		s.applyMu.Lock()
-		st = s.state.Load()
-		if left = st.changedSince(id, p, base); left != nil && len(left) <= catchUpMax && ctx.Err() == nil {
-			x.catchUp(body, base, st, left)
-			s.publishBody(st, id, body)
-			s.applyMu.Unlock()
+		published := false
+		s.withoutApply(func() {
+			st = s.state.Load()
+			if left = st.changedSince(id, p, base); left != nil && len(left) <= catchUpMax && ctx.Err() == nil {
+				x.catchUp(body, base, st, left)
+				s.publishBody(st, id, body)
+				published = true
+			}
+		})
+		if published {
 			s.refreshManifest() // now, so that a crash does not cost another build
 			return
 		}
-		s.applyMu.Unlock()
 	}
+}
+
+// withoutApply runs f under applyMu, which it releases even if f meets a damaged page.
+func (s *Store) withoutApply(f func()) {
+	s.applyMu.Lock()
+	defer s.applyMu.Unlock()
+	f()
 }
 
 // changedSince gives the ids an index being filled saw change after base; nil when it is gone.

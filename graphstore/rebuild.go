@@ -17,7 +17,7 @@ func (s *Store) rebuild(st *state, p *pageFiles) error {
 	p.schedule.backlog = manifestBacklog
 	var records recordReader
 	var lastNode uint64
-	err := s.scanRecords(prefixNode, &records, p.file, func(id uint64, r row) {
+	err := scanRecords(s.db, prefixNode, &records, p.file, func(id uint64, r row) {
 		st.putNode(graph.NodeID(id), r)
 		lastNode = id
 	})
@@ -25,7 +25,7 @@ func (s *Store) rebuild(st *state, p *pageFiles) error {
 		return err
 	}
 	edges := edgeLoader{file: p.file, width: (lastNode/edgeBuckets/paged.SpanSize + 1) * paged.SpanSize}
-	err = s.scanRecords(prefixRel, &records, p.file, func(id uint64, r row) {
+	err = scanRecords(s.db, prefixRel, &records, p.file, func(id uint64, r row) {
 		ends := r.ends()
 		st.rels.put(id, r)
 		st.set(&st.types, uint32(ends.Type)).put(id, true)
@@ -42,8 +42,8 @@ func (s *Store) rebuild(st *state, p *pageFiles) error {
 	return edges.finish(&st.edges)
 }
 
-func (s *Store) scanRecords(prefix byte, records *recordReader, f *paged.File, put func(uint64, row)) (err error) {
-	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: []byte{prefix}, UpperBound: []byte{prefix + 1}})
+func scanRecords(db *pebble.DB, prefix byte, records *recordReader, f *paged.File, put func(uint64, row)) (err error) {
+	it, err := db.NewIter(&pebble.IterOptions{LowerBound: []byte{prefix}, UpperBound: []byte{prefix + 1}})
 	if err != nil {
 		return err
 	}

@@ -14,6 +14,12 @@ const (
 	// together is written once.
 	saveDelay = 50 * time.Millisecond
 
+	// A small change to a large record rewrites all of it. After a save that was mostly such rewrites, the next one
+	// waits until they average rewriteRate bytes a second, but no longer than saveDelayMax.
+	largeRecord  = 256 << 10
+	rewriteRate  = 8 << 20
+	saveDelayMax = 5 * time.Second
+
 	// unsavedMax is how many changed records may wait before Apply waits for the disk.
 	unsavedMax = 1 << 16
 )
@@ -21,14 +27,16 @@ const (
 // unsaved is what Apply has published and Pebble does not hold yet. Its mutex is
 // held wherever that and the published state change together.
 type unsaved struct {
-	mu      sync.Mutex
-	touched touched
-	seen    []pair
-	due     bool // a goroutine is about to save
-	behind  bool // no more may come before this was saved
+	mu        sync.Mutex
+	touched   touched
+	seen      []pair
+	due       bool      // a goroutine is about to save
+	behind    bool      // no more may come before this was saved
+	notBefore time.Time // of the next save that nobody waits for
 
 	saving sync.Mutex           // one batch at a time; taken before mu, and by who reads Pebble
 	saved  replication.Position // what the last batch holds; guarded by saving
+	large  int                  // bytes of its large records; guarded by saving
 }
 
 // A pair is a key and its value; without a value the key goes.
@@ -52,6 +60,9 @@ func (s *Store) publish(st *state, seen []pair) {
 	st.settle()
 	if s.addBacklog(1 + len(t.nodes) + len(t.rels)); t.schema {
 		st.declareCollections()
+		if st.schemaStored = true; st.schema.typed() {
+			st.format = 2
+		}
 	}
 	u := &s.unsaved
 	u.mu.Lock()
@@ -59,7 +70,7 @@ func (s *Store) publish(st *state, seen []pair) {
 	u.seen = append(u.seen, seen...)
 	s.state.Store(st)
 	u.behind = u.behind || len(u.touched.nodes)+len(u.touched.rels) > unsavedMax
-	start := !u.due
+	start, notBefore := !u.due, u.notBefore
 	u.due = true
 	u.mu.Unlock()
 	if !start {
@@ -68,11 +79,12 @@ func (s *Store) publish(st *state, seen []pair) {
 	working := s.working
 	s.workers.Go(func() {
 		select {
-		case <-time.After(saveDelay):
+		case <-time.After(max(saveDelay, time.Until(notBefore))):
 		case <-working.Done():
 		}
 		if err := s.save(); err != nil {
 			s.cfg.Logger.Warn("applied entries wait for the disk", "error", err)
+			s.suspectAfter(err)
 		}
 	})
 }
@@ -108,5 +120,11 @@ func (s *Store) saveLocked() (*state, error) {
 		return nil, fmt.Errorf("write applied entries: %w", err)
 	}
 	u.saved, journal.last = st.position, meta
+	if u.large > 4*t.logged {
+		u.mu.Lock()
+		u.notBefore = time.Now().Add(min(time.Duration(u.large)*time.Second/rewriteRate, saveDelayMax))
+		u.mu.Unlock()
+	}
+	s.upkeep.saved(t.shrunk)
 	return st, nil
 }

@@ -94,16 +94,16 @@ func (tx *Tx) readRange(x *index, q graph.RangeQuery) {
 		return
 	}
 	exact := len(q.Equal) == len(x.keys)
-	hashes := tx.state.tokens[labelToken].hash
+	owners := &tx.state.tokens[labelToken]
 	if x.def.Relationship {
-		hashes = tx.state.tokens[typeToken].hash
+		owners = &tx.state.tokens[typeToken]
 	}
 	for _, l := range x.labels {
 		for i, k := range x.keys {
 			if exact {
-				tx.readValue(hashes[l], k, q.Equal[i])
+				tx.readValue(owners.hashOf(l), k, q.Equal[i])
 			} else {
-				tx.fp.read(mix(fpKey, hashes[l], tx.keyHash(k)))
+				tx.fp.read(mix(fpKey, owners.hashOf(l), tx.keyHash(k)))
 			}
 		}
 	}

@@ -136,13 +136,13 @@ func (tx *Tx) searchable(ctx context.Context, id graph.IndexID) (structure, erro
 	}
 	tx.uses(id)
 	if tx.reading() {
-		hashes := tx.state.tokens[labelToken].hash
+		owners := &tx.state.tokens[labelToken]
 		if x.def.Relationship {
-			hashes = tx.state.tokens[typeToken].hash
+			owners = &tx.state.tokens[typeToken]
 		}
 		for _, l := range x.labels {
 			for _, k := range x.keys {
-				tx.fp.read(mix(fpKey, hashes[l], tx.keyHash(k)))
+				tx.fp.read(mix(fpKey, owners.hashOf(l), tx.keyHash(k)))
 			}
 		}
 	}

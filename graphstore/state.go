@@ -35,6 +35,10 @@ type state struct {
 
 	nextNode, nextRel uint64 // first ids not leased yet
 
+	// Which of the optional keys the records have, so that a repair writes the same bytes as any other replica.
+	format       byte
+	schemaStored bool
+
 	touched *touched // what a fork changed; nil when nobody asks
 
 	// A fork that is a transaction's puts relationships into the adjacency of their
@@ -62,6 +66,9 @@ type touched struct {
 	rels   idList[graph.RelID]
 	tokens []touchedToken
 	schema bool
+
+	shrunk [2]shrinkage // of nodes and of relationships
+	logged int          // bytes of the log entries that made these changes
 }
 
 // join adds what another one holds, which is not used afterwards.
@@ -70,7 +77,9 @@ func (t *touched) join(o *touched) {
 		t.nodes, t.rels, o.nodes, o.rels = o.nodes, o.rels, nil, nil
 	}
 	t.nodes, t.rels, t.tokens = append(t.nodes, o.nodes...), append(t.rels, o.rels...), append(t.tokens, o.tokens...)
-	t.schema = t.schema || o.schema
+	t.schema, t.logged = t.schema || o.schema, t.logged+o.logged
+	t.shrunk[0].join(o.shrunk[0])
+	t.shrunk[1].join(o.shrunk[1])
 }
 
 // An idList holds ids, some more than once until it is sorted.
@@ -130,17 +139,22 @@ func (s *state) fork() *state {
 	return &c
 }
 
-// settle prepares a fork for being published.
-func (s *state) settle() {
+// pack packs the changes of a fork into pages where they are many. It reads pages, and so may panic with a Fault.
+func (s *state) pack() {
 	for _, t := range s.tables() {
 		t.Settle()
 	}
 	for b := range s.ownSet {
 		b.rows.Settle()
 	}
+}
+
+// settle prepares a fork for being published.
+func (s *state) settle() {
+	s.pack()
 	s.touched, s.ownSet, s.lastSet, s.ownIndex, s.writer = nil, nil, nil, false, rowWriter{}
 	for k := range s.tokens {
-		s.tokens[k].owned = false
+		s.tokens[k] = s.tokens[k].fork()
 	}
 }
 
@@ -218,6 +232,7 @@ func (s *state) storeNode(id graph.NodeID, before, after row, changed graph.KeyI
 	s.nodes.put(uint64(id), after)
 	if s.touched != nil {
 		s.touched.nodes.add(id)
+		s.touched.shrunk[0].note(uint64(id), before, after)
 	}
 	s.reindex(false, uint64(id), before, after, changed)
 }
@@ -253,6 +268,7 @@ func (s *state) storeRel(id graph.RelID, before, after row, changed graph.KeyID)
 	s.rels.put(uint64(id), after)
 	if s.touched != nil {
 		s.touched.rels.add(id)
+		s.touched.shrunk[1].note(uint64(id), before, after)
 	}
 	s.reindex(true, uint64(id), before, after, changed)
 }

@@ -44,6 +44,8 @@ func Status(err error) *status.Error {
 			e = newer(e, whole, causes...)
 		}
 		return e
+	case errors.Is(err, ErrDamaged):
+		return damagedStatus()
 	case errors.Is(err, ErrClosed):
 		return status.New(status.DatabaseUnavailable, "50N42", "This server has closed its replica of the database; run the transaction again.")
 	case errors.Is(err, ErrDeadlock):

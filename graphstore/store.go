@@ -52,6 +52,10 @@ type Config struct {
 	// OnStopped, if set, is told from within Apply why it returns replication.ErrStopped.
 	OnStopped func(error)
 
+	// OnDamage, if set, is told of damage that is found while the store is open, and of what became of it. It must not
+	// block or call the store. Without it, damage that the store cannot repair goes to OnFatal.
+	OnDamage func(Damage)
+
 	// PageCache holds the graph and its indexes, and is shared between databases; nil means an own one of 256 MiB.
 	PageCache *PageCache
 }
@@ -91,7 +95,8 @@ type Store struct {
 	seen      dedupe
 	unsaved   unsaved
 	usage     usage
-	loaded    atomic.Bool // Open has succeeded
+	damage    damage
+	upkeep    upkeep
 
 	landings landings
 	pins     sync.Map // *pin by log index
@@ -108,25 +113,19 @@ type Store struct {
 // all records only if the page files are missing or do not match them.
 func Open(cfg Config) (*Store, error) {
 	s := &Store{cfg: cfg.withDefaults(), locks: lockTable{locks: map[uint64]*lock{}}, usage: usage{since: time.Now()}}
+	s.damage.found = make(chan struct{}, 1)
+	s.upkeep.unsynced, s.upkeep.garbage = make(chan struct{}, 1), make(chan struct{}, 1)
 	if err := s.finishRestore(); err != nil {
 		return nil, err
 	}
 	s.applyMu.Lock()
 	defer s.applyMu.Unlock()
 	err := s.open()
-	if durable.Damaged(err) {
-		err = fmt.Errorf("%w: %v", ErrDamaged, err)
-	}
-	return s, err
+	return s, asDamage(err)
 }
 
 func (s *Store) open() error {
-	o := s.options()
-	// The default scheduler wakes ten times a second to see whether more compactions may run at once. Here the limit
-	// is always one, so the end of a compaction is the only moment at which a waiting one can start.
-	o.CompactionConcurrencyRange = func() (lower, upper int) { return 1, 1 }
-	o.Experimental.CompactionScheduler = pebble.NewConcurrencyLimitSchedulerWithNoPeriodicGrantingForTest()
-	db, err := pebble.Open(s.cfg.Dir, o)
+	db, err := s.openRecords()
 	if err != nil {
 		return fmt.Errorf("open store: %w", err)
 	}
@@ -143,7 +142,6 @@ func (s *Store) open() error {
 	rebuilt := !pages.journal.active
 	pages.serving.Store(true)
 	replaced := s.pages.Swap(pages)
-	s.loaded.Store(true)
 	s.working, s.stop = context.WithCancel(context.Background())
 	s.busy = map[graph.IndexID]bool{}
 	s.state.Store(st)
@@ -157,6 +155,7 @@ func (s *Store) open() error {
 		pages.schedule.backlog = 0
 	}
 	s.addBacklog(0)
+	s.startUpkeep()
 	s.applied.Advance(st.position.Index)
 	return nil
 }
@@ -174,11 +173,16 @@ func (s *Store) options() *pebble.Options {
 		FS: s.cfg.Room.FS(s.cfg.FS), FormatMajorVersion: pebble.FormatValueSeparation, MemTableSize: uint64(max(s.cfg.Buffer, bufferMin)), MemTableStopWritesThreshold: 4,
 		L0CompactionThreshold: 2, L0StopWritesThreshold: 1000, MaxOpenFiles: 500,
 		Logger: pebbleLog{s.cfg},
-		EventListener: &pebble.EventListener{DataCorruption: func(i pebble.DataCorruptionInfo) {
-			if s.loaded.Load() { // before that, Open tells of it
-				pebbleLog{s.cfg}.Fatalf("%s: %v", i.Path, errors.Join(i.Details, s.pages.Load().discardManifest()))
-			}
-		}},
+		EventListener: &pebble.EventListener{
+			DataCorruption: func(i pebble.DataCorruptionInfo) {
+				s.damage.noteTable(&durable.FileError{Path: i.Path, Err: i.Details})
+			},
+			BackgroundError: func(err error) {
+				if s.suspectAfter(err); !pebble.IsCorruptionError(err) {
+					pebbleLog{s.cfg}.Errorf("background error: %s", err)
+				}
+			},
+		},
 	}
 	o.Experimental.DisableIngestAsFlushable = func() bool { return true } // the WAL holds batches only
 	o.Experimental.SpanPolicyFunc = splitByKind
@@ -219,6 +223,9 @@ func (s *Store) Close() error {
 	defer pages.close()
 	if s.restoring {
 		return nil
+	}
+	if s.cfg.OnDamage != nil && s.damage.stopped() != nil {
+		return s.closeDamaged()
 	}
 	if err := errors.Join(s.save(), s.db.Flush()); err != nil {
 		return errors.Join(fmt.Errorf("flush store: %w", err), s.db.Close())
@@ -275,8 +282,8 @@ func (s *Store) checkFormat() error {
 func (st *state) loadKey(key, value []byte, seen *dedupe, defs **schema) error {
 	r := reader{b: value}
 	switch key[0] {
-	case prefixFormat: // checkFormat has read it
-		return nil
+	case prefixFormat: // checkFormat has validated it
+		st.format = r.byte()
 	case prefixMeta:
 		st.loadMeta(&r)
 	case prefixToken:
@@ -285,7 +292,7 @@ func (st *state) loadKey(key, value []byte, seen *dedupe, defs **schema) error {
 			return ErrDamaged
 		}
 	case prefixSchema:
-		*defs = r.schema()
+		*defs, st.schemaStored = r.schema(), true
 	case prefixOrigin:
 		var id CommitID
 		copy(id.Origin[:], key[1:17])
@@ -297,22 +304,6 @@ func (st *state) loadKey(key, value []byte, seen *dedupe, defs **schema) error {
 		return ErrDamaged
 	}
 	return r.err
-}
-
-// Checkpoint writes a consistent copy of the store into dir, which must not exist.
-func (s *Store) Checkpoint(dir string) (replication.Position, error) {
-	s.applyMu.Lock()
-	defer s.applyMu.Unlock()
-	if s.restoring {
-		return replication.Position{}, errRestoring
-	}
-	if err := s.save(); err != nil {
-		return replication.Position{}, err
-	}
-	if err := s.db.Checkpoint(dir, pebble.WithFlushedWAL()); err != nil {
-		return replication.Position{}, fmt.Errorf("checkpoint store: %w", err)
-	}
-	return s.Applied(), nil
 }
 
 // Restore replaces the content by the checkpoint in dir, which is moved away.
@@ -363,6 +354,9 @@ func (s *Store) reopen() error {
 		err = s.open()
 	}
 	s.restoring = err != nil
+	if err = asDamage(err); errors.Is(err, ErrDamaged) && s.cfg.OnDamage != nil { // the old content is gone
+		s.stopFor(Damage{err, RecordsLost})
+	}
 	return err
 }
 

@@ -110,25 +110,25 @@ func inUse(names []string, sets []*bitset) []string {
 }
 
 // LabelNames lists the labels of at least one node.
-func (tx *Tx) LabelNames() []string { return inUse(tx.state.tokens[labelToken].names, tx.state.labels) }
+func (tx *Tx) LabelNames() []string { return inUse(tx.state.tokens[labelToken].all(), tx.state.labels) }
 
 // TypeNames lists the types of at least one relationship.
-func (tx *Tx) TypeNames() []string { return inUse(tx.state.tokens[typeToken].names, tx.state.types) }
+func (tx *Tx) TypeNames() []string { return inUse(tx.state.tokens[typeToken].all(), tx.state.types) }
 
 // KeyNames lists all property keys ever used.
 func (tx *Tx) KeyNames() []string {
-	out := slices.Clone(tx.state.tokens[keyToken].names)
+	out := slices.Clone(tx.state.tokens[keyToken].all())
 	slices.Sort(out)
 	return out
 }
 
-func (tx *Tx) labelHash(l graph.LabelID) uint64 { return tx.state.tokens[labelToken].hash[l] }
-func (tx *Tx) keyHash(k graph.KeyID) uint64     { return tx.state.tokens[keyToken].hash[k] }
+func (tx *Tx) labelHash(l graph.LabelID) uint64 { return tx.state.tokens[labelToken].hashOf(uint32(l)) }
+func (tx *Tx) keyHash(k graph.KeyID) uint64     { return tx.state.tokens[keyToken].hashOf(uint32(k)) }
 func (tx *Tx) typeHash(t graph.TypeID) uint64 {
 	if t == graph.AnyType {
 		return anyOf
 	}
-	return tx.state.tokens[typeToken].hash[t]
+	return tx.state.tokens[typeToken].hashOf(uint32(t))
 }
 
 // indexFor gives an online range index on one of the labels over keys that are all given.

@@ -227,14 +227,14 @@ func (s *Store) absorb(ctx context.Context, id graph.IndexID) {
 		if err != nil {
 			return
 		}
-		s.applyMu.Lock()
-		st := s.state.Load()
-		if x = st.indexes[id]; x != nil && ctx.Err() == nil {
-			if now, ok := x.body.(*vectorSet); ok {
-				s.publishBody(st, id, now.after(moved))
+		s.withoutApply(func() {
+			st := s.state.Load()
+			if x = st.indexes[id]; x != nil && ctx.Err() == nil {
+				if now, ok := x.body.(*vectorSet); ok {
+					s.publishBody(st, id, now.after(moved))
+				}
 			}
-		}
-		s.applyMu.Unlock()
+		})
 	}
 }
 

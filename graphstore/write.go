@@ -26,8 +26,9 @@ var errBatchFull = errors.New("the records do not fit into a batch")
 // write saves the records in t as they are in st, atomically with the position.
 func (s *Store) write(st *state, t *touched, seen []pair) error {
 	b := s.db.NewBatch()
+	s.unsaved.large = 0
 	err := st.eachChange(t, seen, func(key, value []byte) error {
-		switch {
+		switch s.unsaved.count(value); {
 		case b.Len()+len(value) > batchMax:
 			return errBatchFull
 		case value == nil:
@@ -50,15 +51,13 @@ func (s *Store) ingest(st *state, t *touched, seen []pair) error {
 		return err
 	}
 	dir := s.cfg.folder()
-	f, err := dir.create(ingestName)
+	w, err := s.newTable(ingestName)
 	if err != nil {
 		return err
 	}
-	options := s.options()
-	options.EnsureDefaults()
-	w := sstable.NewWriter(objstorageprovider.NewFileWritable(f), options.MakeWriterOptions(0, s.db.TableFormat()))
+	s.unsaved.large = 0
 	err = st.eachChange(t, seen, func(key, value []byte) error {
-		if value == nil {
+		if s.unsaved.count(value); value == nil {
 			return w.Delete(key)
 		}
 		return w.Set(key, value)
@@ -70,6 +69,23 @@ func (s *Store) ingest(st *state, t *touched, seen []pair) error {
 		return errors.Join(err, dir.remove(ingestName))
 	}
 	return nil
+}
+
+// newTable creates a table for Pebble to ingest.
+func (s *Store) newTable(name string) (*sstable.Writer, error) {
+	f, err := s.cfg.folder().create(name)
+	if err != nil {
+		return nil, err
+	}
+	options := s.options()
+	options.EnsureDefaults()
+	return sstable.NewWriter(objstorageprovider.NewFileWritable(f), options.MakeWriterOptions(0, s.db.TableFormat())), nil
+}
+
+func (u *unsaved) count(record []byte) {
+	if len(record) >= largeRecord {
+		u.large += len(record)
+	}
 }
 
 // eachChange calls put once for each changed key, in order. A nil value is a deletion.
@@ -98,7 +114,7 @@ func (s *state) changedMetadata(t *touched, seen []pair) []pair {
 	pairs := append([]pair{{[]byte{prefixMeta}, s.appendMeta(nil)}}, seen...)
 	for _, t := range t.tokens {
 		key := binary.BigEndian.AppendUint32([]byte{prefixToken, byte(t.kind)}, t.id)
-		pairs = append(pairs, pair{key, []byte(s.tokens[t.kind].names[t.id])})
+		pairs = append(pairs, pair{key, []byte(s.tokens[t.kind].name(t.id))})
 	}
 	if t.schema && s.schema.typed() {
 		pairs = append(pairs, pair{[]byte{prefixFormat}, []byte{2}})

@@ -22,7 +22,7 @@ type Cache struct {
 	lent        int64 // bytes of the limit that Shrink has given up
 	lentAt      time.Time
 
-	misses, evictions, read, written, fileBytes atomic.Int64
+	misses, evictions, read, written, fileBytes, liveBytes atomic.Int64
 }
 
 const (
@@ -45,6 +45,7 @@ func NewCache(limit int64) *Cache {
 type Stats struct {
 	Limit, Used, FileBytes                     int64
 	Misses, Evictions, BytesRead, BytesWritten int64
+	LiveFileBytes                              int64
 }
 
 // Stats returns the current figures.
@@ -54,6 +55,7 @@ func (c *Cache) Stats() Stats {
 	return Stats{
 		Limit: c.limit, Used: c.used(), FileBytes: c.fileBytes.Load(),
 		Misses: c.misses.Load(), Evictions: c.evictions.Load(), BytesRead: c.read.Load(), BytesWritten: c.written.Load(),
+		LiveFileBytes: c.liveBytes.Load(),
 	}
 }
 

@@ -39,6 +39,11 @@ func (f *File) ReadManifest(b []byte, size int64, decode func(*Decoder) error) e
 	if len(d.b) > 0 {
 		return ErrManifest
 	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.resize((size + blockSize - 1) / blockSize)
+	f.space.backed.set(0, f.space.end, true)
+	f.space.settled = f.space.used
 	return d.err
 }
 

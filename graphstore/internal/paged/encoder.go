@@ -13,6 +13,7 @@ type Encoder struct {
 	out    *bufio.Writer
 	blocks bitmap
 	err    error
+	visit  func(*page) // if set, is called in place of writing a page
 }
 
 // WriteManifest writes what encode describes to w, and makes all pages that it refers to durable. commit must then
@@ -47,6 +48,7 @@ func (f *File) WriteManifest(w io.Writer, encode func(*Encoder), commit func() e
 	defer f.mu.Unlock()
 	f.space.durable = e.blocks
 	f.space.rewind()
+	f.signalChurn()
 	return nil
 }
 
@@ -69,6 +71,10 @@ func (e *Encoder) page(p *page) {
 		return
 	}
 	defer p.keepAlive()
+	if e.visit != nil {
+		e.visit(p)
+		return
+	}
 	f := p.frame
 	f.mu.Lock()
 	e.err = p.write()

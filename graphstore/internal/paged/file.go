@@ -42,6 +42,8 @@ type FileConfig struct {
 	Open func() (Device, error)
 	// OnFault hears of a page that cannot be read and returns the error for the Fault. It may be nil.
 	OnFault func(error) error
+	// Churn, if set, is signalled without blocking whenever Usage may have changed by much.
+	Churn chan<- struct{}
 }
 
 // File holds the pages of some collections. A nil *File keeps them in memory.
@@ -93,6 +95,7 @@ func (f *File) Release() {
 	// The callbacks may lead to the collections, and a page that its own cleanup can reach is never collected.
 	f.cfg.Open, f.cfg.OnFault = nil, nil
 	f.cfg.Cache.fileBytes.Add(-f.space.end * blockSize)
+	f.cfg.Cache.liveBytes.Add(-f.space.used * blockSize)
 	if f.device != nil {
 		_ = f.device.Close() // whatever has to last was synced with its manifest
 	}
@@ -124,7 +127,7 @@ func (f *File) SetCollections(n int) {
 	f.cfg.Cache.addCollections(more)
 }
 
-// Size returns the bytes that the file takes on its device.
+// Size returns the length of the file in bytes, including holes.
 func (f *File) Size() int64 {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -217,6 +220,7 @@ func (f *File) write(b []byte) (block int64, err error) {
 	f.mu.Lock()
 	block = f.space.find(n)
 	f.claim(block, n)
+	f.collectIfGrown()
 	f.mu.Unlock()
 
 	_, err = d.WriteAt(b, block*blockSize)
@@ -224,7 +228,7 @@ func (f *File) write(b []byte) (block int64, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.writeErr = err; err != nil {
-		f.space.free(block, n)
+		f.unclaim(block, n)
 		return 0, err
 	}
 	f.cfg.Cache.written.Add(int64(len(b)))
@@ -234,14 +238,30 @@ func (f *File) write(b []byte) (block int64, err error) {
 // claim marks blocks as used. The caller holds mu.
 func (f *File) claim(block, n int64) {
 	f.space.live.set(block, n, true)
-	if more := block + n - f.space.end; more > 0 {
-		f.space.end += more
-		f.cfg.Cache.fileBytes.Add(more * blockSize)
+	f.space.backed.set(block, n, true)
+	f.space.used += n
+	f.cfg.Cache.liveBytes.Add(n * blockSize)
+	f.resize(max(f.space.end, block+n))
+	f.churned(n)
+}
+
+// unclaim undoes claim. The caller holds mu.
+func (f *File) unclaim(block, n int64) {
+	f.space.free(block, n)
+	if !f.closed {
+		f.cfg.Cache.liveBytes.Add(-n * blockSize)
+		f.churned(n)
 	}
+}
+
+// resize moves the end of the file. The caller holds mu.
+func (f *File) resize(end int64) {
+	f.cfg.Cache.fileBytes.Add((end - f.space.end) * blockSize)
+	f.space.end = end
 }
 
 func (f *File) free(block int64, size uint32) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.space.free(block, blocksOf(size))
+	f.unclaim(block, blocksOf(size))
 }

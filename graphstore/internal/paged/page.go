@@ -65,6 +65,7 @@ func (f *frame) release() {
 	defer f.mu.Unlock()
 	if f.block >= 0 {
 		f.file.free(f.block, f.size)
+		f.block = disposable // a scrub may still hold the frame
 	}
 }
 

@@ -16,6 +16,8 @@ type Span struct {
 	present spanBits
 	changed spanBits              // ids that are in rows, in order; "" there is a deletion
 	below   [SpanSize / 64]uint16 // how many of them come before each word
+
+	wasteful bool // a page holds only a large row that was deleted or has shrunk
 }
 
 type spanBits [SpanSize / 64]uint64
@@ -27,6 +29,12 @@ func (b *spanBits) flip(id uint64)     { b[id%SpanSize/64] ^= 1 << (id % 64) }
 func (s *Span) rank(id uint64) int {
 	word := id % SpanSize / 64
 	return int(s.below[word]) + bits.OnesCount64(s.changed[word]&(1<<(id%64)-1))
+}
+
+// frees reports whether replacing the packed row of id leaves a page of its own mostly unused.
+func (s *Span) frees(id uint64, row string) bool {
+	size := int(s.packed.extents[s.packed.find(id)].page.size)
+	return size > tablePageMax && len(row) < size/2
 }
 
 // insert adds the row of an id that has not changed yet.

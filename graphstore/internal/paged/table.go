@@ -173,7 +173,8 @@ func (t *Table) Set(id uint64, row string) {
 		s.rows[i] = row
 	} else {
 		t.deltas += len(row) + deltaOverhead
-		if s.insert(id, row); len(s.rows) == spanDeltasMax {
+		s.wasteful = s.wasteful || had && s.frees(id, row)
+		if s.insert(id, row); len(s.rows) == spanDeltasMax || s.wasteful {
 			t.crowded = append(t.crowded, id/SpanSize)
 		}
 	}
@@ -193,10 +194,10 @@ func (t *Table) Set(id uint64, row string) {
 	}
 }
 
-// Settle packs the spans that have many changes. Call it on a version that will be forked often.
+// Settle packs the spans that have many changes, or a large row that is gone. Call it on a version that will be forked often.
 func (t *Table) Settle() {
 	for _, number := range t.crowded {
-		if s := t.Span(number * SpanSize); s != nil && len(s.rows) >= spanDeltasMax {
+		if s := t.Span(number * SpanSize); s != nil && (len(s.rows) >= spanDeltasMax || s.wasteful) {
 			t.pack(number, s)
 		}
 	}

@@ -1,0 +1,68 @@
+package graphstore
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/record"
+
+	"graticule/internal/durable"
+	"graticule/replication"
+)
+
+// Checkpoint writes a consistent copy of the store into dir, which must not exist. The tables are hard links and are
+// not read: whoever copies their bytes verifies them, as replication.Pack does, and reports damage to Suspect.
+func (s *Store) Checkpoint(dir string) (replication.Position, error) {
+	s.applyMu.Lock()
+	defer s.applyMu.Unlock()
+	if s.restoring {
+		return replication.Position{}, errRestoring
+	}
+	if err := errors.Join(s.damage.stopped(), s.save()); err != nil {
+		return replication.Position{}, err
+	}
+	err := s.checkpoint(dir)
+	if errors.Is(err, errShortLog) && s.cfg.Room.Err() == nil {
+		// The memtables hold what the log held, and a flush makes it unnecessary.
+		cause := err
+		if err = s.db.Flush(); err == nil {
+			s.report(Damage{cause, Repaired})
+			err = s.checkpoint(dir)
+		}
+	}
+	if err != nil {
+		return replication.Position{}, fmt.Errorf("checkpoint store: %w", err)
+	}
+	return s.Applied(), nil
+}
+
+var errShortLog = errors.New("its write-ahead log cannot be read to the end")
+
+var logErrors = []error{record.ErrInvalidChunk, record.ErrZeroedChunk, record.ErrUnexpectedEOF}
+
+// checkpoint verifies the files that Pebble copies rather than links: its manifest and its write-ahead logs.
+func (s *Store) checkpoint(dir string) error {
+	err := s.db.Checkpoint(dir, pebble.WithFlushedWAL())
+	if err != nil {
+		if torn, _ := checkFolder(s.cfg.folder()); torn != nil && record.IsInvalidRecord(err) {
+			s.stopFor(Damage{torn, RecordsLost})
+			return torn
+		}
+		if errors.Is(err, fs.ErrNotExist) {
+			s.damage.suspect(anyTable)
+		}
+		return err
+	}
+	at, err := checkpointPosition(s.cfg.FS, dir)
+	if err == nil && at.Index == s.Applied().Index {
+		return nil
+	}
+	if err == nil || slices.ContainsFunc(logErrors, func(e error) bool { return errors.Is(err, e) }) {
+		err = &durable.FileError{Path: s.cfg.Dir, Err: errShortLog}
+	}
+	s.Suspect(err)
+	return errors.Join(err, s.cfg.FS.RemoveAll(dir))
+}
