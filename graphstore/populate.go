@@ -177,9 +177,12 @@ func (s *Store) fill(ctx context.Context, id graph.IndexID, p *population) {
 	if x == nil || x.filling != p {
 		return
 	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
 	body := newStructure(x.def, base.file)
 	err := base.fillIndex(x, body, func(done int64) error {
 		p.done.Store(done)
+		s.cancelIfDropped(id, cancel)
 		if s.cfg.Room != nil && base.file.Err() != nil { // its pages would pile up in memory
 			_ = s.cfg.Room.Await(ctx) // fails only with ctx
 		}
@@ -187,7 +190,10 @@ func (s *Store) fill(ctx context.Context, id graph.IndexID, p *population) {
 	})
 	if v, ok := body.(*vectorSet); ok && err == nil {
 		p.done.Store(0)
-		body, err = v.linked(ctx, func() { p.done.Add(1) })
+		body, err = v.linked(ctx, func() {
+			p.done.Add(1)
+			s.cancelIfDropped(id, cancel)
+		})
 	}
 	for err == nil && ctx.Err() == nil {
 		st := s.state.Load()

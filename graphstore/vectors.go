@@ -25,6 +25,7 @@ type vectorSet struct {
 	recent  paged.Table // by id: the clock of its last change, as paged.IDKey. It hides what is filed.
 	vectors paged.Table // of the recent ids that have one
 	clock   uint64      // counts changes
+	old     bool        // its graphs are of pages version 1, and not checked yet
 }
 
 const (
@@ -70,12 +71,14 @@ func (v *vectorSet) encode(e *paged.Encoder) {
 	}
 }
 
-func (v *vectorSet) decode(d *paged.Decoder) {
+func (v *vectorSet) decode(d *paged.Decoder) { v.decodeWith(d, (*vector.Graph).Decode) }
+
+func (v *vectorSet) decodeWith(d *paged.Decoder, decodeGraph func(*vector.Graph, *paged.Decoder)) {
 	v.clock, v.recent, v.vectors = d.Uint(), d.Table(), d.Table()
 	for range d.Count() {
 		g := vector.New(v.cfg)
 		v.graphs[d.Int()] = g
-		g.Decode(d)
+		decodeGraph(g, d)
 	}
 }
 
@@ -195,6 +198,9 @@ func (v *vectorSet) absorbed(ctx context.Context, tick func()) (absorption, erro
 		tick()
 	}
 	for _, g := range a.graphs {
+		if err := g.Compact(ctx, tick); err != nil {
+			return a, err
+		}
 		g.Settle()
 	}
 	return a, ctx.Err()
@@ -214,6 +220,8 @@ func (v *vectorSet) linked(ctx context.Context, tick func()) (*vectorSet, error)
 
 // absorb moves the recent changes of a vector index into its graphs until few are left.
 func (s *Store) absorb(ctx context.Context, id graph.IndexID) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
 	for ctx.Err() == nil {
 		x := s.state.Load().indexes[id]
 		if x == nil {
@@ -223,7 +231,7 @@ func (s *Store) absorb(ctx context.Context, id graph.IndexID) {
 		if !ok || v.recent.Len() < absorbMin {
 			return
 		}
-		moved, err := v.absorbed(ctx, func() {})
+		moved, err := v.absorbed(ctx, func() { s.cancelIfDropped(id, cancel) })
 		if err != nil {
 			return
 		}
@@ -235,6 +243,13 @@ func (s *Store) absorb(ctx context.Context, id graph.IndexID) {
 				}
 			}
 		})
+	}
+}
+
+// cancelIfDropped ends the work on an index that no longer exists.
+func (s *Store) cancelIfDropped(id graph.IndexID, cancel context.CancelFunc) {
+	if s.state.Load().indexes[id] == nil {
+		cancel()
 	}
 }
 

@@ -7,8 +7,9 @@
 // the lowest; ids that a filter refuses are walked through but not given. Small
 // graphs are searched one by one, exactly.
 //
-// Removed vectors stay as waypoints until they are the larger part; then the
-// graph is built anew.
+// Equal and almost equal vectors are linked once, and the others are listed as
+// copies of that one (copies.go). Removed vectors stay as waypoints; Compact
+// builds the graph anew once they are the larger part.
 //
 // Goroutines: none. A Graph in use by readers must not be changed; Fork it: the
 // fork copies the pages and links it changes, and shares the rest.

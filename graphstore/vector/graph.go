@@ -1,6 +1,7 @@
 package vector
 
 import (
+	"context"
 	"encoding/binary"
 	"math"
 	"math/bits"
@@ -35,6 +36,7 @@ type Graph struct {
 	n       int // nodes, dead ones included
 	dead    int
 	byID    paged.Tree
+	copies  paged.Tree // see copyKey
 	entry   uint32
 	top     int // level of entry, -1: empty
 }
@@ -45,7 +47,7 @@ func New(cfg Config) *Graph { return &Graph{cfg: cfg.withDefaults(), top: -1} }
 // Fork gives a copy to change.
 func (g *Graph) Fork() *Graph {
 	c := *g
-	c.vectors, c.nodes, c.byID = g.vectors.Fork(), g.nodes.Fork(), g.byID.Fork()
+	c.vectors, c.nodes, c.byID, c.copies = g.vectors.Fork(), g.nodes.Fork(), g.byID.Fork(), g.copies.Fork()
 	return &c
 }
 
@@ -87,9 +89,15 @@ func (g *Graph) insert(id uint64, prepared []float32) {
 	for l := g.top; l > level; l-- {
 		at = g.descend(prepared, at, l)
 	}
-	near := []candidate{at}
-	for l := min(level, g.top); l >= 0; l-- {
-		near = g.searchLevel(prepared, near, g.cfg.EfConstruction, l, nil)
+	found := make([][]candidate, min(level, g.top)+1)
+	for l, from := len(found)-1, []candidate{at}; l >= 0; l-- {
+		from = g.searchLevel(prepared, from, g.cfg.EfConstruction, l)
+		found[l] = from
+	}
+	if g.attachCopy(i, prepared, found[0]) {
+		return
+	}
+	for l, near := range found {
 		var links []uint32
 		for _, c := range g.spread(near, g.cfg.M) {
 			links = append(links, c.node)
@@ -152,28 +160,38 @@ func (g *Graph) spread(all []candidate, m int) []candidate {
 	return append(picked, others[:min(len(others), m-len(picked))]...)
 }
 
-// Remove takes the vector of an id out.
+// Remove takes the vector of an id out. Its node stays as a waypoint until Compact.
 func (g *Graph) Remove(id uint64) {
 	value, ok := g.byID.Get(paged.IDKey(id))
 	if !ok {
 		return
 	}
 	g.byID.Delete(paged.IDKey(id))
-	g.set(nodeNumber(value), g.at(nodeNumber(value)).killed())
-	g.dead++
-	if g.dead > 64 && g.dead > g.Len() {
-		g.rebuild()
+	i := nodeNumber(value)
+	n := g.at(i)
+	if n.is(copied) {
+		g.copies.Delete(copyKey(n.original(), n.offset(), i))
 	}
+	g.set(i, n.marked(removed))
+	g.dead++
 }
 
-func (g *Graph) rebuild() {
-	old := *g
-	*g = *New(g.cfg)
-	g.Place(old.file)
-	c := old.byID.Seek("")
-	for c.Next() {
-		g.insert(c.Uint64(0), old.vector(nodeNumber(c.Value())))
+// Compact builds the graph anew if most of its nodes were removed, and calls tick after each vector. If ctx ends first,
+// the graph stays as it was.
+func (g *Graph) Compact(ctx context.Context, tick func()) error {
+	if g.dead <= 64 || g.dead <= g.Len() {
+		return nil
 	}
+	fresh := New(g.cfg)
+	fresh.Place(g.file)
+	for c := g.byID.Seek(""); c.Next(); tick() {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		fresh.insert(c.Uint64(0), g.vector(nodeNumber(c.Value())))
+	}
+	*g = *fresh
+	return nil
 }
 
 func (g *Graph) distance(v []float32, i uint32) float32 {

@@ -51,6 +51,9 @@ func (a candidate) mirror() candidate { return candidate{^a.node, -a.distance} }
 func (s *shortlist) full() bool        { return len(s.mirrored) >= s.limit }
 func (s *shortlist) farthest() float32 { return -s.mirrored[0].distance }
 
+// admits reports whether a candidate at the distance would improve the list.
+func (s *shortlist) admits(distance float32) bool { return !s.full() || distance < s.farthest() }
+
 func (s *shortlist) offer(c candidate) {
 	if c = c.mirror(); !s.full() {
 		s.mirrored.push(c)

@@ -22,7 +22,7 @@ func (g *Graph) Search(v []float32, k int, accept func(id uint64) bool) []Hit {
 	if g.top < 0 || k <= 0 {
 		return nil
 	}
-	takes := func(n node) bool { return !n.dead() && (accept == nil || accept(n.id())) }
+	takes := func(n node) bool { return !n.is(removed) && (accept == nil || accept(n.id())) }
 	v = g.cfg.Similarity.prepare(v)
 	if g.Len() <= exactMax {
 		return g.exact(v, k, takes)
@@ -35,8 +35,18 @@ func (g *Graph) Search(v []float32, k int, accept func(id uint64) bool) []Hit {
 		for l := g.top; l > 0; l-- {
 			at = g.descend(v, at, l)
 		}
-		if found := g.searchLevel(v, []candidate{at}, ef, 0, takes); len(found) >= k {
-			return g.hits(found, k)
+		best := newShortlist(k)
+		for _, c := range g.searchLevel(v, []candidate{at}, ef, 0) {
+			n := g.at(c.node)
+			if best.admits(c.distance) && takes(n) {
+				best.offer(c)
+			}
+			if n.is(hasCopies) {
+				g.offerCopies(v, c, takes, &best)
+			}
+		}
+		if best.full() {
+			return g.hits(best.drain(), k)
 		}
 	}
 }
@@ -86,23 +96,19 @@ func (g *Graph) descend(v []float32, at candidate, level int) candidate {
 	return at
 }
 
-// searchLevel walks from some nodes to the ef nearest of a level, and gives
-// those that takes takes, nearest first.
-func (g *Graph) searchLevel(v []float32, from []candidate, ef, level int, takes func(node) bool) []candidate {
-	seen := make([]uint64, (g.n+63)/64)
-	open, best, taken := make(minHeap, 0, 256), newShortlist(ef), newShortlist(ef)
+// searchLevel walks from some nodes to the ef nearest of a level, and gives them nearest first.
+func (g *Graph) searchLevel(v []float32, from []candidate, ef, level int) []candidate {
+	seen := newVisited(g.n)
+	defer seen.release()
+	open, best := make(minHeap, 0, 256), newShortlist(ef)
 	visit := func(c candidate) {
-		if best.full() && c.distance >= best.farthest() {
-			return
-		}
-		open.push(c)
-		best.offer(c)
-		if takes != nil && takes(g.at(c.node)) {
-			taken.offer(c)
+		if best.admits(c.distance) {
+			open.push(c)
+			best.offer(c)
 		}
 	}
 	for _, c := range from {
-		seen[c.node/64] |= 1 << (c.node % 64)
+		seen.add(c.node)
 		visit(c)
 	}
 	nodes, vectors := make([]uint32, 0, 32), make([][]float32, 0, 32)
@@ -114,8 +120,7 @@ func (g *Graph) searchLevel(v []float32, from []candidate, ef, level int, takes 
 		// Finding all vectors before comparing any lets the processor overlap the cache misses.
 		nodes, vectors = nodes[:0], vectors[:0]
 		for _, i := range g.at(c.node).links(level) {
-			if seen[i/64]&(1<<(i%64)) == 0 {
-				seen[i/64] |= 1 << (i % 64)
+			if seen.add(i) {
 				nodes = append(nodes, i)
 			}
 		}
@@ -126,8 +131,5 @@ func (g *Graph) searchLevel(v []float32, from []candidate, ef, level int, takes 
 			visit(candidate{i, g.cfg.Similarity.distance(v, vectors[j])})
 		}
 	}
-	if takes == nil {
-		return best.drain()
-	}
-	return taken.drain()
+	return best.drain()
 }

@@ -1,15 +1,31 @@
 package vector
 
 import (
+	"math"
 	"slices"
 
 	"graticule/graphstore/internal/paged"
 )
 
-// A node is an immutable row of words: its id in two, 1 if it is dead, and for each level a count and the links.
+// A node is an immutable row of words: its id in two, its flags, and for each level a count and the links. A copy has
+// one level without links, followed by its original's node and its offset.
 type node []uint32
 
 const nodeHeader = 3
+
+// The flags of a node.
+const (
+	removed   = 1 << iota
+	copied    // it is a copy
+	hasCopies // it has or had some
+)
+
+func newCopy(id uint64, original uint32, offset float32) node {
+	return append(newNode(id, 0), original, math.Float32bits(offset)).marked(copied)
+}
+
+func (n node) original() uint32 { return n[nodeHeader+1] }
+func (n node) offset() float32  { return math.Float32frombits(n[nodeHeader+2]) }
 
 func newNode(id uint64, level int) node {
 	n := make(node, nodeHeader+level+1)
@@ -17,12 +33,12 @@ func newNode(id uint64, level int) node {
 	return n
 }
 
-func (n node) id() uint64 { return uint64(n[0]) | uint64(n[1])<<32 }
-func (n node) dead() bool { return n[2] == 1 }
+func (n node) id() uint64          { return uint64(n[0]) | uint64(n[1])<<32 }
+func (n node) is(flag uint32) bool { return n[2]&flag != 0 }
 
-func (n node) killed() node {
+func (n node) marked(flag uint32) node {
 	n = slices.Clone(n)
-	n[2] = 1
+	n[2] |= flag
 	return n
 }
 
@@ -58,6 +74,7 @@ func (g *Graph) vector(i uint32) []float32 { return paged.Words[float32](g.vecto
 // Place puts an empty graph into a store's page file. Without it the graph stays in memory.
 func (g *Graph) Place(f *paged.File) {
 	g.file, g.vectors, g.nodes, g.byID = f, paged.NewTable(f), paged.NewTable(f), paged.NewTree(f)
+	g.copies = paged.NewTree(f)
 }
 
 // Settle packs recent changes, which makes searches faster.
@@ -73,10 +90,18 @@ func (g *Graph) Encode(e *paged.Encoder) {
 	e.Tree(&g.byID)
 	e.Uint(uint64(g.entry))
 	e.Int(g.top + 1)
+	e.Tree(&g.copies)
 }
 
 // Decode reads what Encode wrote into an empty graph of the same Config.
 func (g *Graph) Decode(d *paged.Decoder) {
+	g.DecodeVersion1(d)
+	g.copies = d.Tree()
+}
+
+// DecodeVersion1 reads a graph in which all vectors are linked. It can be used further unless it LinksCopies.
+func (g *Graph) DecodeVersion1(d *paged.Decoder) {
+	g.copies = paged.NewTree(d.File())
 	g.file, g.vectors, g.nodes, g.byID = d.File(), d.Table(), d.Table(), d.Tree()
 	g.entry, g.top = uint32(d.Uint()), d.Int()-1
 	g.n, g.dead = g.nodes.Len(), g.nodes.Len()-g.byID.Len()
