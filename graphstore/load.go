@@ -129,6 +129,7 @@ func (s *Store) resume(st *state, p *pageFiles) error {
 	if err != nil {
 		return err
 	}
+	st.checkOldVectorIndexes()
 	to := string(st.appendMeta(nil))
 	t, err := p.journal.resume(from, to)
 	if errors.Is(err, errJournalGap) && precedes(from, st) {

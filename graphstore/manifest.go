@@ -13,8 +13,8 @@ import (
 )
 
 // pagesVersion covers everything derived: rows, adjacency, order keys, the terms that analyzers produce. Raise it when
-// any of them changes; pages of any other version are rebuilt.
-const pagesVersion = 1
+// any of them changes; pages of any other version are rebuilt, except as oldpages.go says.
+const pagesVersion = 2
 
 const (
 	manifestBacklog = 5_000            // changed records that call for a new manifest
@@ -159,8 +159,9 @@ func (s *state) encode(e *paged.Encoder) {
 
 // decode reads a manifest into a state that has its tokens and schema, and returns the manifest's metadata record.
 func (s *state) decode(d *paged.Decoder) (meta string, err error) {
-	if v := d.Int(); v != pagesVersion {
-		return "", fmt.Errorf("the pages have version %d, not %d", v, pagesVersion)
+	version := d.Int()
+	if version != pagesVersion && version != 1 {
+		return "", fmt.Errorf("the pages have version %d, not %d", version, pagesVersion)
 	}
 	meta = d.Text()
 	for _, t := range s.tables() {
@@ -179,7 +180,11 @@ func (s *state) decode(d *paged.Decoder) (meta string, err error) {
 			return "", paged.ErrManifest
 		}
 		body := newStructure(def, s.file)
-		body.decode(d)
+		if version != 1 {
+			body.decode(d)
+		} else if !decodeVersion1(body, d) {
+			continue
+		}
 		// Ids of indexes are never reused. One that the schema lacks was dropped since.
 		if i := slices.IndexFunc(s.schema.indexes, func(x graph.Index) bool { return x.ID == def.ID }); i >= 0 {
 			x := s.newIndex(s.schema.indexes[i])

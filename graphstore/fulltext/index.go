@@ -18,7 +18,7 @@ type Index struct {
 
 // fieldStats are what scores need to know of a field.
 type fieldStats struct {
-	docs  int64 // entities with the field
+	docs  int64 // entities with a term in the field
 	terms int64 // terms in it in all
 }
 
@@ -73,7 +73,7 @@ func (x *Index) Put(id uint64, texts [][]string) {
 		for _, n := range []int{f, int(length), len(order)} {
 			doc = binary.AppendUvarint(doc, uint64(n))
 		}
-		x.stats[f].docs++
+		x.stats[f].docs += int64(min(length, 1))
 		x.stats[f].terms += int64(length)
 		for _, term := range order {
 			x.postings.Set(postingKey(f, term, id), string(newPosting(length, positions[term])))
@@ -99,9 +99,9 @@ func (x *Index) Remove(id uint64) {
 		return int(n)
 	}
 	for doc != "" {
-		f := number()
-		x.stats[f].docs--
-		x.stats[f].terms -= int64(number())
+		f, length := number(), int64(number())
+		x.stats[f].docs -= min(length, 1)
+		x.stats[f].terms -= length
 		for range number() {
 			size := number()
 			x.postings.Delete(postingKey(f, doc[:size], id))

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"unicode/utf16"
 	"unicode/utf8"
 )
 
@@ -11,9 +12,13 @@ import (
 type SyntaxError struct {
 	Found  string // as the message quotes it
 	Column int    // in characters from 0
+	reason string // if the query is well formed but has no meaning
 }
 
 func (e *SyntaxError) Error() string {
+	if e.reason != "" {
+		return e.reason
+	}
 	return fmt.Sprintf("Encountered \"%s\" at line 1, column %d.", e.Found, e.Column)
 }
 
@@ -37,6 +42,7 @@ type (
 		clauses []clause
 	}
 	clause struct {
+		and   bool // AND stands before it
 		occur occur
 		query query
 	}
@@ -44,8 +50,9 @@ type (
 		query query
 		boost float32
 	}
-	terms struct { // of one word, which the analyzer may split
+	terms struct { // of words, which the analyzer may split
 		field, text string
+		several     bool // words in a row, whose terms are clauses of the query around them
 	}
 	phrase struct {
 		field, text string
@@ -62,7 +69,8 @@ type (
 		field, pattern string
 	}
 	between struct {
-		field, low, high  string // "*" is open
+		field, low, high  string
+		lowOpen, highOpen bool
 		lowIncl, highIncl bool
 	}
 	everything struct{}
@@ -75,343 +83,216 @@ const depthMax = 200
 // && || ! + -, field:, w?ldc*rds, fuzzy~1, /regular expressions/, [a TO b],
 // {a TO b}, boosts^2 and parentheses.
 func Parse(text string) (query, error) {
-	p := &parser{text: text}
-	q, err := p.query("", 0)
-	if err != nil {
-		return nil, err
-	}
-	if p.skip(); p.at < len(p.text) {
-		return nil, p.unexpected()
+	p := &parser{text: text, lexemes: lex(text)}
+	q := p.query("", 0)
+	if p.expect(lexEnd); p.err != nil {
+		return nil, p.err
 	}
 	return q, nil
 }
 
+// parser sees only the end of the text after its first error.
 type parser struct {
-	text string
-	at   int
+	text    string
+	lexemes []lexeme
+	err     error
 }
 
-func (p *parser) skip() {
-	for p.at < len(p.text) {
-		switch r, n := utf8.DecodeRuneInString(p.text[p.at:]); r {
-		case ' ', '\t', '\n', '\r', '\u3000':
-			p.at += n
-		default:
-			return
+func (p *parser) peek(ahead int) lexKind {
+	if p.err != nil || ahead >= len(p.lexemes) {
+		return lexEnd
+	}
+	return p.lexemes[ahead].kind
+}
+
+func (p *parser) eat(kind lexKind) (text string, ok bool) {
+	if p.peek(0) != kind {
+		return "", false
+	}
+	if kind != lexEnd {
+		text, p.lexemes = p.lexemes[0].text, p.lexemes[1:]
+	}
+	return text, true
+}
+
+func (p *parser) skip(kind lexKind) bool {
+	_, ok := p.eat(kind)
+	return ok
+}
+
+func (p *parser) expect(kind lexKind) string {
+	text, ok := p.eat(kind)
+	if !ok {
+		p.unexpected()
+	}
+	return text
+}
+
+func (p *parser) unexpected() {
+	switch {
+	case p.err != nil:
+	case len(p.lexemes) == 0:
+		p.err = &SyntaxError{Found: "<EOF>", Column: utf8.RuneCountInString(p.text)}
+	default:
+		l := p.lexemes[0]
+		p.err = &SyntaxError{
+			Found: fmt.Sprintf(" \"%.40s\" \"%.40s \"\"", l.text, l.text), Column: utf8.RuneCountInString(p.text[:l.at]),
 		}
 	}
 }
 
-func (p *parser) unexpected() error {
-	p.skip()
-	column := utf8.RuneCountInString(p.text[:p.at])
-	if p.at >= len(p.text) {
-		return &SyntaxError{"<EOF>", column}
+func (p *parser) refuse(reason string) {
+	if p.err == nil {
+		p.err = &SyntaxError{reason: reason}
 	}
-	r, _ := utf8.DecodeRuneInString(p.text[p.at:])
-	return &SyntaxError{fmt.Sprintf(" \"%c\" \"%c \"\"", r, r), column}
 }
 
-func (p *parser) has(s string) bool { return strings.HasPrefix(p.text[p.at:], s) }
-
-func (p *parser) eat(s string) bool {
-	if p.has(s) {
-		p.at += len(s)
-		return true
-	}
-	return false
-}
-
-// word eats a word that stands alone.
-func (p *parser) word(s string) bool {
-	if !p.has(s) {
-		return false
-	}
-	if rest := p.text[p.at+len(s):]; rest != "" && p.termChar(rest, false) > 0 {
-		return false
-	}
-	p.at += len(s)
-	return true
-}
-
-func (p *parser) conjunction() string {
-	p.skip()
-	switch {
-	case p.word("AND"), p.eat("&&"):
-		return "AND"
-	case p.word("OR"), p.eat("||"):
-		return "OR"
-	}
-	return ""
-}
-
-func (p *parser) modifier() occur {
-	p.skip()
-	switch {
-	case p.eat("+"):
-		return must
-	case p.eat("-"), p.eat("!"), p.word("NOT"):
-		return mustNot
-	}
-	return should
-}
-
-func (p *parser) query(field string, depth int) (query, error) {
+func (p *parser) query(field string, depth int) query {
 	if depth > depthMax {
-		return nil, p.unexpected()
+		p.refuse(fmt.Sprintf("The query nests deeper than %d parentheses.", depthMax))
 	}
 	var out boolean
-	for first := true; ; first = false {
-		conj := ""
-		if p.skip(); !first {
-			if p.at >= len(p.text) || p.has(")") {
-				break
+	for len(out.clauses) == 0 || p.peek(0) != lexEnd && p.peek(0) != lexClose {
+		if p.peek(0) == lexWord && p.plainWord(1) {
+			words := []string{p.expect(lexWord)}
+			for p.plainWord(0) {
+				words = append(words, p.expect(lexWord))
 			}
-			conj = p.conjunction()
-		}
-		mods := p.modifier()
-		q, err := p.clause(field, depth)
-		if err != nil {
-			return nil, err
-		}
-		out.add(conj, mods, q)
-	}
-	if len(out.clauses) == 1 && out.clauses[0].occur == should {
-		return out.clauses[0].query, nil
-	}
-	return out, nil
-}
-
-// add joins a clause as Lucene does when OR is the default.
-func (q *boolean) add(conj string, mods occur, c query) {
-	if n := len(q.clauses); n > 0 && conj == "AND" && q.clauses[n-1].occur != mustNot {
-		q.clauses[n-1].occur = must
-	}
-	if c == nil {
-		return
-	}
-	if mods == should && conj == "AND" {
-		mods = must
-	}
-	q.clauses = append(q.clauses, clause{mods, c})
-}
-
-func (p *parser) clause(field string, depth int) (query, error) {
-	p.skip()
-	start := p.at
-	if name, ok := p.term(); ok && p.eat(":") {
-		field = unescape(name)
-	} else {
-		p.at = start
-		if p.eat("*:") {
-			if p.skip(); p.eat("*") {
-				return p.boost(everything{})
-			}
-			field = ""
-		}
-	}
-	p.skip()
-	switch {
-	case p.eat("("):
-		q, err := p.query(field, depth+1)
-		if err != nil {
-			return nil, err
-		}
-		if p.skip(); !p.eat(")") {
-			return nil, p.unexpected()
-		}
-		return p.boost(q)
-	case p.has("["), p.has("{"):
-		return p.between(field)
-	case p.has("\""):
-		return p.quoted(field)
-	case p.has("/"):
-		end := strings.IndexByte(p.text[p.at+1:], '/')
-		if end < 0 {
-			return nil, p.unexpected()
-		}
-		pattern := p.text[p.at+1 : p.at+1+end]
-		p.at += end + 2
-		return p.boost(regex{field, pattern})
-	}
-	return p.single(field)
-}
-
-// single parses a word, wildcard or fuzzy word.
-func (p *parser) single(field string) (query, error) {
-	start := p.at
-	wild := false
-	for p.at < len(p.text) {
-		if p.has("*") || p.has("?") {
-			wild = true
-			p.at++
+			out.clauses = append(out.clauses, clause{query: terms{field, p.unescape(strings.Join(words, " ")), true}})
 			continue
 		}
-		n := p.termChar(p.text[p.at:], p.at == start)
-		if n == 0 {
-			break
+		var c clause
+		if len(out.clauses) > 0 && !p.skip(lexOr) {
+			c.and = p.skip(lexAnd)
 		}
-		p.at += n
+		if p.skip(lexPlus) {
+			c.occur = must
+		} else if p.skip(lexNot) {
+			c.occur = mustNot
+		}
+		c.query = p.clause(field, depth)
+		out.clauses = append(out.clauses, c)
 	}
-	if p.at == start {
-		return nil, p.unexpected()
+	return out
+}
+
+// plainWord reports whether a lexeme is a word to which nothing after it applies. Such words in a row are analyzed as
+// one text, so that the keyword analyzer finds New York.
+func (p *parser) plainWord(ahead int) bool {
+	switch p.peek(ahead + 1) {
+	case lexColon, lexStar, lexSlop, lexCaret, lexAnd, lexOr:
+		return false
 	}
-	text := p.text[start:p.at]
-	if text == "AND" || text == "OR" || text == "NOT" {
-		p.at = start
-		return nil, p.unexpected()
+	return p.peek(ahead) == lexWord
+}
+
+func (p *parser) clause(field string, depth int) query {
+	if kind := p.peek(0); (kind == lexWord || kind == lexStar) && p.peek(1) == lexColon {
+		field = p.unescape(p.expect(kind))
+		p.expect(lexColon)
 	}
+	switch kind := p.peek(0); kind {
+	case lexOpen:
+		p.expect(lexOpen)
+		q := p.query(field, depth+1)
+		p.expect(lexClose)
+		return p.boost(q)
+	case lexRangeStart:
+		return p.boost(p.between(field))
+	case lexWord, lexSign, lexStar, lexWildcard, lexRegexp, lexQuoted:
+		text := p.expect(kind)
+		slop, sloppy := p.eat(lexSlop)
+		q := p.boost(nil)
+		if !sloppy {
+			slop, _ = p.eat(lexSlop)
+		}
+		if b, ok := q.(boosted); ok {
+			return boosted{p.single(field, kind, text, slop), b.boost}
+		}
+		return p.single(field, kind, text, slop)
+	}
+	p.unexpected()
+	return nil
+}
+
+// single makes the query of one lexeme. slop is "" or begins with ~, and counts as a lone ~ if no number follows.
+func (p *parser) single(field string, kind lexKind, text, slop string) query {
+	amount, err := strconv.ParseFloat(strings.TrimRight(strings.TrimPrefix(slop, "~"), "fFdD"), 32)
 	switch {
-	case wild:
-		return p.boost(wildcard{field, text})
-	case p.eat("~"):
-		edits := 2.0
-		if n := p.number(); n != "" {
-			edits, _ = strconv.ParseFloat(n, 64)
-		}
-		return p.boost(fuzzy{field, unescape(text), edits})
+	case kind == lexStar && field == "*":
+		return everything{}
+	case kind == lexStar, kind == lexWildcard:
+		return wildcard{field, text}
+	case kind == lexRegexp:
+		return regex{field, text[1 : len(text)-1]}
+	case err == nil && !(amount >= 0):
+		p.refuse("The number after ~ must not be negative.")
+	case kind == lexQuoted:
+		return phrase{field, p.unescape(text[1 : len(text)-1]), int(min(amount, 1<<30))}
+	case slop == "":
+		return terms{field: field, text: p.unescape(text)}
+	case err != nil:
+		amount = 2
+	case amount > 1 && amount != float64(int64(amount)):
+		p.refuse("Fractional edit distances are not allowed!")
 	}
-	return p.boost(terms{field, unescape(text)})
+	return fuzzy{field, p.unescape(text), amount}
 }
 
-func (p *parser) quoted(field string) (query, error) {
-	start := p.at + 1
-	for i := start; i < len(p.text); i++ {
-		switch p.text[i] {
-		case '\\':
-			i++
-		case '"':
-			text := unescape(p.text[start:i])
-			p.at = i + 1
-			slop := 0
-			if p.eat("~") {
-				f, _ := strconv.ParseFloat(p.number(), 64)
-				slop = int(f)
-			}
-			return p.boost(phrase{field, text, slop})
-		}
-	}
-	return nil, p.unexpected()
+func (p *parser) between(field string) query {
+	q := between{field: field, lowIncl: p.expect(lexRangeStart) == "["}
+	q.low, q.lowOpen = p.bound()
+	p.expect(lexTo)
+	q.high, q.highOpen = p.bound()
+	q.highIncl = p.expect(lexRangeEnd) == "]"
+	return q
 }
 
-func (p *parser) between(field string) (query, error) {
-	q := between{field: field, lowIncl: p.text[p.at] == '['}
-	p.at++
-	var err error
-	if q.low, err = p.bound(); err != nil {
-		return nil, err
+func (p *parser) bound() (text string, open bool) {
+	if text, ok := p.eat(lexQuoted); ok {
+		return p.unescape(text[1 : len(text)-1]), false
 	}
-	if p.skip(); !p.eat("TO") {
-		return nil, p.unexpected()
+	text, ok := p.eat(lexTo)
+	if !ok {
+		text = p.expect(lexWord)
 	}
-	if q.high, err = p.bound(); err != nil {
-		return nil, err
-	}
-	p.skip()
-	if q.highIncl = p.has("]"); !q.highIncl && !p.has("}") {
-		return nil, p.unexpected()
-	}
-	p.at++
-	return p.boost(q)
-}
-
-func (p *parser) bound() (string, error) {
-	p.skip()
-	start := p.at
-	if p.eat("\"") {
-		if end := strings.IndexByte(p.text[p.at:], '"'); end >= 0 {
-			p.at += end + 1
-			return unescape(p.text[start+1 : p.at-1]), nil
-		}
-		p.at = start
-		return "", p.unexpected()
-	}
-	for p.at < len(p.text) && !strings.ContainsRune(" \t\n\r]}", rune(p.text[p.at])) {
-		p.at++
-	}
-	if p.at == start {
-		return "", p.unexpected()
-	}
-	return unescape(p.text[start:p.at]), nil
+	return p.unescape(text), text == "*"
 }
 
 // boost parses the ^number after a clause.
-func (p *parser) boost(q query) (query, error) {
-	if !p.eat("^") {
-		return q, nil
+func (p *parser) boost(q query) query {
+	if !p.skip(lexCaret) {
+		return q
 	}
-	n := p.number()
-	if n == "" {
-		return nil, p.unexpected()
-	}
-	f, err := strconv.ParseFloat(n, 32)
+	f, err := strconv.ParseFloat(p.expect(lexNumber), 32)
 	if err != nil {
-		return nil, p.unexpected()
+		p.refuse("The number after ^ is too large.")
 	}
-	return boosted{q, float32(f)}, nil
+	return boosted{q, float32(f)}
 }
 
-func (p *parser) number() string {
-	start := p.at
-	for p.at < len(p.text) && (p.text[p.at] >= '0' && p.text[p.at] <= '9' || p.at > start && p.text[p.at] == '.') {
-		p.at++
-	}
-	return p.text[start:p.at]
-}
-
-// term eats the characters of a word without wildcards.
-func (p *parser) term() (string, bool) {
-	start := p.at
-	for p.at < len(p.text) {
-		n := p.termChar(p.text[p.at:], p.at == start)
-		if n == 0 {
-			break
-		}
-		p.at += n
-	}
-	return p.text[start:p.at], p.at > start
-}
-
-// termChar gives the bytes of the character of a word that s begins with, 0 when it is none.
-func (p *parser) termChar(s string, first bool) int {
-	r, n := utf8.DecodeRuneInString(s)
-	switch r {
-	case '\\':
-		if len(s) == 1 {
-			return 0
-		}
-		_, m := utf8.DecodeRuneInString(s[1:])
-		return 1 + m
-	case '+', '-':
-		if first {
-			return 0
-		}
-	case ' ', '\t', '\n', '\r', '\u3000', '!', '(', ')', ':', '^', '[', ']', '"', '{', '}', '~', '*', '?', '/':
-		return 0
-	}
-	return n
-}
-
-// unescape removes the backslashes before characters; \uXXXX is a character by number.
-func unescape(s string) string {
-	if !strings.Contains(s, "\\") {
+// unescape removes the backslashes before characters; \uXXXX is a UTF-16 unit by number.
+func (p *parser) unescape(s string) string {
+	if !strings.Contains(s, `\`) {
 		return s
 	}
-	var b strings.Builder
-	for i := 0; i < len(s); i++ {
-		if s[i] != '\\' || i+1 == len(s) {
-			b.WriteByte(s[i])
-			continue
-		}
-		i++
-		if s[i] == 'u' && i+4 < len(s) {
-			if n, err := strconv.ParseUint(s[i+1:i+5], 16, 16); err == nil {
-				b.WriteRune(rune(n))
-				i += 4
-				continue
+	var units []uint16
+	for s != "" {
+		var escaped bool
+		switch s, escaped = strings.CutPrefix(s, `\`); {
+		case s == "":
+			p.refuse("Term can not end with escape character.")
+		case escaped && s[0] == 'u':
+			n, err := strconv.ParseUint(s[1:min(5, len(s))], 16, 16)
+			if err != nil || len(s) < 5 {
+				p.refuse(`\u must be followed by four hexadecimal digits.`)
+				return ""
 			}
+			units, s = append(units, uint16(n)), s[5:]
+		default:
+			r, size := utf8.DecodeRuneInString(s)
+			units, s = utf16.AppendRune(units, r), s[size:]
 		}
-		b.WriteByte(s[i])
 	}
-	return b.String()
+	return string(utf16.Decode(units))
 }

@@ -1,11 +1,11 @@
 package fulltext
 
 import (
-	"math"
 	"regexp"
 	"regexp/syntax"
 	"slices"
 	"strings"
+	"unicode/utf8"
 )
 
 // Hit is an entity that a query found.
@@ -101,44 +101,106 @@ func (s *searcher) solve(q query, boost float32) ([]match, error) {
 		}
 		return out, nil
 	case terms:
-		words := s.analyzer.Terms(q.text)
-		return s.anyField(q.field, func(f int) (out []match) {
-			for _, w := range words {
-				n := s.x.docsWith(f, w.Text)
-				out = union(out, s.term(f, w.Text, boost, n))
-			}
-			return out
-		}), nil
+		return s.anyField(q.field, func(f int) []match { return s.words(f, q.text, boost) }), nil
+	case analyzed:
+		return s.anyField(q.field, func(f int) []match { return s.term(f, q.term, boost, s.x.docsWith(f, q.term)) }), nil
 	case phrase:
 		return s.anyField(q.field, func(f int) []match { return s.phrase(f, s.analyzer.Terms(q.text), q.slop, boost) }), nil
 	case fuzzy:
 		return s.anyField(q.field, func(f int) []match { return s.fuzzy(f, q, boost) }), nil
 	case wildcard:
-		return s.byPattern(q.field, wildcardPattern(s.analyzer.normal(q.pattern)), boost)
+		return s.byPattern(q.field, wildcardPattern(q.pattern, s.analyzer.normal), boost)
 	case regex:
-		return s.byPattern(q.field, "(?s)^(?:"+q.pattern+")$", boost)
+		pattern, err := goPattern(s.analyzer.normal(q.pattern))
+		if err != nil {
+			return nil, err
+		}
+		return s.byPattern(q.field, pattern, boost)
 	case between:
 		low, high := s.analyzer.normal(q.low), s.analyzer.normal(q.high)
 		return s.anyField(q.field, func(f int) []match {
 			from := low
-			if q.low == "*" {
+			if q.lowOpen {
 				from = ""
 			}
 			return s.constant(f, from, boost, func(term string) (fits, more bool) {
-				if q.high != "*" && (term > high || !q.highIncl && term == high) {
+				if !q.highOpen && (term > high || !q.highIncl && term == high) {
 					return false, false
 				}
-				return q.low == "*" || q.lowIncl || term != low, true
+				return q.lowOpen || q.lowIncl || term != low, true
 			})
 		}), nil
 	}
 	return nil, nil
 }
 
+// words finds the entities with any term of a text.
+func (s *searcher) words(field int, text string, boost float32) (out []match) {
+	pieces := []string{text}
+	if s.analyzer.thaiPairs {
+		pieces = strings.Fields(text)
+	}
+	for _, piece := range pieces {
+		terms := s.analyzer.Terms(piece)
+		// Without a dictionary, Thai that occurs as it is written counts as a word, and any other as a sentence.
+		if s.analyzer.thaiPairs && thaiLetters(piece) != nil {
+			if found := s.phrase(field, terms, 0, boost); len(found) > 0 {
+				out = union(out, found)
+				continue
+			}
+		}
+		for _, t := range terms {
+			out = union(out, s.term(field, t.Text, boost, s.x.docsWith(field, t.Text)))
+		}
+	}
+	return out
+}
+
+// void reports whether a query has no terms, being all stop words or punctuation. It then counts as not written.
+func (s *searcher) void(q query) bool {
+	switch q := q.(type) {
+	case boosted:
+		return s.void(q.query)
+	case boolean:
+		return !slices.ContainsFunc(q.clauses, func(c clause) bool { return !s.void(c.query) })
+	case terms:
+		return len(s.analyzer.Terms(q.text)) == 0
+	case phrase:
+		return len(s.analyzer.Terms(q.text)) == 0
+	}
+	return false
+}
+
+// resolve leaves out void clauses, and makes those on both sides of AND required.
+func (s *searcher) resolve(q boolean) (out []clause) {
+	for _, c := range q.clauses {
+		if n := len(out) - 1; c.and && n >= 0 && out[n].occur == should {
+			if t, ok := out[n].query.(terms); ok && t.several { // only its last term stands beside AND
+				words := s.analyzer.Terms(t.text)
+				out = out[:n]
+				for _, w := range words {
+					out = append(out, clause{query: analyzed{t.field, w.Text}})
+				}
+			}
+			out[len(out)-1].occur = must
+		}
+		if c.and && c.occur == should {
+			c.occur = must
+		}
+		if !s.void(c.query) {
+			out = append(out, c)
+		}
+	}
+	return out
+}
+
+// analyzed is a query for one term.
+type analyzed struct{ field, term string }
+
 func (s *searcher) boolean(q boolean, boost float32) ([]match, error) {
 	var required, optional, excluded []match
 	musts := 0
-	for _, c := range q.clauses {
+	for _, c := range s.resolve(q) {
 		found, err := s.solve(c.query, boost)
 		if err != nil {
 			return nil, err
@@ -166,7 +228,7 @@ func (s *searcher) boolean(q boolean, boost float32) ([]match, error) {
 	return rounding(out), nil
 }
 
-// term scores the entities with a term in a field, as if docs of them had it.
+// term scores the entities with a term in a field, of which there are docs.
 func (s *searcher) term(field int, term string, boost float32, docs int64) []match {
 	if docs == 0 {
 		return nil
@@ -212,7 +274,7 @@ func (s *searcher) phrase(field int, words []Term, slop int, boost float32) []ma
 				lists[i] = append(lists[i], int64(at)-int64(w.Position))
 			}
 		}
-		if freq := phraseFrequency(lists, int64(slop)); freq > 0 {
+		if freq := phraseFrequency(words, lists, int64(slop)); freq > 0 {
 			out = append(out, match{id, float64(sc.score(freq, positions[0][id].length()))})
 		}
 	}
@@ -220,66 +282,22 @@ func (s *searcher) phrase(field int, words []Term, slop int, boost float32) []ma
 	return out
 }
 
-// phraseFrequency counts how often all lists meet within slop, a wide meeting
-// less than an exact one. Each list holds where its word would have the phrase begin.
-func phraseFrequency(lists [][]int64, slop int64) float32 {
-	at := make([]int, len(lists))
-	end := int64(math.MinInt64)
-	for _, l := range lists {
-		end = max(end, l[0])
-	}
-	first := func() (i int, next int64) { // the smallest, and the one after it
-		next = math.MaxInt64
-		for j := range lists {
-			switch p := lists[j][at[j]]; {
-			case p < lists[i][at[i]]:
-				i, next = j, lists[i][at[i]]
-			case j != i && p < next:
-				next = p
-			}
-		}
-		return i, next
-	}
-	var freq float32
-	i, next := first()
-	length := end - lists[i][at[i]]
-	for {
-		if at[i]++; at[i] == len(lists[i]) {
-			if length <= slop {
-				freq += 1 / (1 + float32(length))
-			}
-			return freq
-		}
-		p := lists[i][at[i]]
-		end = max(end, p)
-		if p <= next {
-			length = min(length, end-p)
-			continue
-		}
-		if length <= slop {
-			freq += 1 / (1 + float32(length))
-		}
-		i, next = first()
-		length = end - lists[i][at[i]]
-	}
-}
-
 const fuzzyTermsMax = 50 // best terms a fuzzy word stands for
 
 // fuzzy finds words within some edits; the nearer, the more they count.
 func (s *searcher) fuzzy(field int, q fuzzy, boost float32) []match {
 	word := []rune(s.analyzer.normal(q.text))
-	edits := int(q.edits)
+	edits := int(min(q.edits, 2))
 	if q.edits < 1 && q.edits > 0 {
-		edits = int((1 - q.edits) * float64(len(word)))
+		edits = int((1 - q.edits) * float64(utf8.RuneCountInString(q.text)))
 	}
 	edits = min(edits, 2)
 	type near struct {
 		term  string
 		boost float32
+		docs  int64
 	}
 	var found []near
-	docs := int64(0)
 	s.x.eachTerm(field, "", func(term string, n int64) bool {
 		other := []rune(term)
 		d := editDistance(word, other, edits)
@@ -290,10 +308,7 @@ func (s *searcher) fuzzy(field int, q fuzzy, boost float32) []match {
 		if d > 0 {
 			closeness = 1 - float32(d)/float32(min(len(word), len(other)))
 		}
-		if closeness > 0 {
-			found = append(found, near{term, closeness})
-			docs = max(docs, n)
-		}
+		found = append(found, near{term, closeness, n})
 		return true
 	})
 	slices.SortStableFunc(found, func(a, b near) int {
@@ -305,9 +320,10 @@ func (s *searcher) fuzzy(field int, q fuzzy, boost float32) []match {
 		}
 		return 0
 	})
+	found = found[:min(len(found), fuzzyTermsMax)]
 	var out []match
-	for _, n := range found[:min(len(found), fuzzyTermsMax)] {
-		out = union(out, s.term(field, n.term, boost*n.boost, docs))
+	for _, n := range found { // a word no longer than its edits is found, but adds nothing to the score
+		out = union(out, s.term(field, n.term, boost*max(0, n.boost), n.docs))
 	}
 	return out
 }
@@ -394,27 +410,4 @@ func literalPrefix(re *syntax.Regexp) string {
 		return ""
 	}
 	return ""
-}
-
-func wildcardPattern(pattern string) string {
-	var b strings.Builder
-	b.WriteString("(?s)^")
-	escaped := false
-	for _, r := range pattern {
-		switch {
-		case escaped:
-			b.WriteString(regexp.QuoteMeta(string(r)))
-			escaped = false
-		case r == '\\':
-			escaped = true
-		case r == '*':
-			b.WriteString(".*")
-		case r == '?':
-			b.WriteString(".")
-		default:
-			b.WriteString(regexp.QuoteMeta(string(r)))
-		}
-	}
-	b.WriteString("$")
-	return b.String()
 }
