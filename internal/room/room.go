@@ -31,6 +31,7 @@ type Config struct {
 	Dir     string                           // on the volume to watch; must be there
 	Low     int64                            // refuse writes below so much free space; default 128 MiB
 	Reserve int64                            // size of the file given back in need; default 32 MiB
+	Restart bool                             // the file is twice as large, and only Open gives the second half back
 	Every   time.Duration                    // how often to look; default 250 ms
 	Free    func(dir string) (uint64, error) // free bytes of the volume of dir; nil asks the system
 	Changed func(err error)                  // hears that writes are refused (ErrFull) or taken again (nil), quickly; may be nil
@@ -49,7 +50,7 @@ type Watch struct {
 	lose    context.CancelCauseFunc // ends having
 
 	mu       sync.Mutex
-	reserved bool // the reserve file is there
+	reserved atomic.Bool // the reserve file is there
 }
 
 // Open looks at the volume for the first time. On one that is full already it
@@ -76,7 +77,7 @@ func Open(cfg Config) (*Watch, error) {
 	w := &Watch{cfg: cfg}
 	w.having, w.lose = context.WithCancelCause(context.Background())
 	if info, err := os.Stat(w.file()); err == nil {
-		w.reserved = info.Size() == cfg.Reserve
+		w.reserved.Store(info.Size() == w.size())
 	}
 	n, err := cfg.Free(cfg.Dir)
 	if err != nil {
@@ -84,6 +85,9 @@ func Open(cfg Config) (*Watch, error) {
 	}
 	if int64(n) < cfg.Reserve {
 		w.Release()
+		if err := os.Remove(w.file()); err != nil && !errors.Is(err, os.ErrNotExist) {
+			return nil, fmt.Errorf("give the reserve of the disk back: %w", err)
+		}
 	}
 	w.look()
 	return w, nil
@@ -102,12 +106,70 @@ func (w *Watch) Reserve() int64 { return w.cfg.Reserve }
 
 func (w *Watch) file() string { return filepath.Join(w.cfg.Dir, reserveName) }
 
+func (w *Watch) size() int64 {
+	if w.cfg.Restart {
+		return 2 * w.cfg.Reserve
+	}
+	return w.cfg.Reserve
+}
+
 // Err gives an error that wraps ErrFull while writes are to be refused.
 func (w *Watch) Err() error {
 	if w == nil || !w.full.Load() {
 		return nil
 	}
 	return fmt.Errorf("%w: less than %d MiB are left", ErrFull, w.cfg.Low>>20)
+}
+
+// Fits returns an error that wraps ErrFull unless the minimum stays free after size more bytes.
+func (w *Watch) Fits(size int64) error {
+	if w == nil {
+		return nil
+	}
+	return w.need(w.cfg.Low+size, 0)
+}
+
+// Margin is Err for a follower, which goes on a little below the minimum. What its leader accepted before the two learned
+// of the shortage can then still commit.
+func (w *Watch) Margin() error {
+	if w.Err() == nil || int64(w.Free()) >= w.cfg.Low-w.margin() {
+		return nil
+	}
+	return w.Err()
+}
+
+// Small is Err for a write of a few bytes that operators depend on, such as a change of the catalog.
+func (w *Watch) Small() error {
+	if w.Err() == nil {
+		return nil
+	}
+	return w.need(w.margin(), 0)
+}
+
+func (w *Watch) margin() int64 { return min(w.cfg.Low/2, 2*w.cfg.Reserve) }
+
+// Spare is Err for a write of size bytes that serves to free space. It may use all but half of the reserve.
+func (w *Watch) Spare(size int64) error {
+	if w.Err() == nil {
+		return nil
+	}
+	held := int64(0)
+	if w.reserved.Load() {
+		held = w.cfg.Reserve
+	}
+	return w.need(min(w.cfg.Reserve, w.cfg.Low)/2+size, held)
+}
+
+// need looks at the volume itself: near the end of the space the last look may be too old.
+func (w *Watch) need(size, held int64) error {
+	free, err := w.cfg.Free(w.cfg.Dir)
+	if err != nil {
+		free = w.Free()
+	}
+	if int64(free)+held > size {
+		return nil
+	}
+	return fmt.Errorf("%w: %d MiB are left and %d MiB are needed", ErrFull, free>>20, (size+1<<20-1)>>20)
 }
 
 // Having gives a context that ends when there is no room for writes, with an error
@@ -151,11 +213,14 @@ func (w *Watch) Release() {
 	w.turn(true)
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if !w.reserved {
+	if !w.reserved.Swap(false) {
 		return
 	}
-	w.reserved = false
-	if err := os.Remove(w.file()); err != nil {
+	release := os.Remove
+	if w.cfg.Restart { // whoever filled the disk may take what is given back now
+		release = func(file string) error { return os.Truncate(file, w.cfg.Reserve) }
+	}
+	if err := release(w.file()); err != nil {
 		w.cfg.Logger.Error("give the reserve of the disk back", "error", err)
 		return
 	}
@@ -233,12 +298,12 @@ func (w *Watch) replenish() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	n, err := w.cfg.Free(w.cfg.Dir)
-	if w.reserved || w.full.Load() || err != nil || int64(n) < 2*w.cfg.Low+w.cfg.Reserve {
+	if w.reserved.Load() || w.full.Load() || err != nil || int64(n) < 2*w.cfg.Low+w.size() {
 		return
 	}
-	if err := w.cfg.Write(w.file(), w.cfg.Reserve); err != nil {
+	if err := w.cfg.Write(w.file(), w.size()); err != nil {
 		w.cfg.Logger.Warn("lay the reserve of the disk", "error", errors.Join(err, os.Remove(w.file())))
 		return
 	}
-	w.reserved = true
+	w.reserved.Store(true)
 }

@@ -153,7 +153,7 @@ func TestTheReserveTakesItsSpace(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if w.replenish(); !w.reserved {
+	if w.replenish(); !w.reserved.Load() {
 		t.Fatal("the reserve was not laid")
 	}
 	info, err := os.Stat(w.file())
