@@ -3,53 +3,87 @@ package consensus
 import (
 	"cmp"
 	"context"
+	"encoding/binary"
 	"errors"
+	"math"
+	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/hashicorp/raft"
+
+	"graticule/internal/idle"
 )
 
 const (
-	defaultLogBytes = 256 << 20
-	entryOverhead   = 24 // bytes that the log stores beside an entry's data, roughly
-	// snapshotPause is the least time between two snapshots taken for the log's size.
+	entryOverhead = 24 // bytes that the log stores beside an entry's data, roughly
+	// snapshotPause is the least time between two snapshots.
 	snapshotPause = time.Second
+	// usageInterval is how often a member measures its log and snapshot.
+	usageInterval = 5 * time.Second
+	// quietBytes is the most that a quiet group appends in one usageInterval.
+	quietBytes = 128 << 10
 	// quickTransfer is the size up to which a snapshot arrives long before trailingLogs entries are written.
 	quickTransfer = 16 << 20
+	// After a transfer the log is held for holdGrace, and for as long as installing it takes at installSpeed a second.
+	holdGrace    = time.Minute
+	installSpeed = 8 << 20
 )
 
-// compactor bounds the log in bytes; raft itself counts only entries. A snapshot is taken when the log has grown by its
-// budget, and at most that much is kept behind it.
-//
-// The budget is never less than the last snapshot. That bounds write amplification, and lets a replica that has loaded
-// a checkpoint find the entries that follow, as long as its link is faster than the writers.
-type compactor struct {
-	g            *Group
-	appended     atomic.Int64 // bytes since the last snapshot
-	snapshotSize atomic.Int64
-	due          chan struct{}
+// Sized is a state machine that knows its size. The log of a quiet group is then cut down to that size.
+type Sized interface {
+	// RecordBytes returns about how large a checkpoint would be.
+	RecordBytes() (int64, error)
 }
 
+// compactor takes snapshots and trims the log as usage decides (retention.go). Raft, which counts only entries, does
+// neither.
+type compactor struct {
+	g        *Group
+	appended atomic.Int64 // bytes since the last snapshot
+	recent   atomic.Int64 // bytes in this usageInterval
+	quiet    atomic.Bool  // the last usageInterval was
+	copied   atomic.Int64 // bytes written for the last snapshot taken here
+	state    atomic.Int64 // the size of the state at the last snapshot
+	due      chan struct{}
+
+	mu    sync.Mutex
+	holds []*hold
+}
+
+// hold keeps the entries after a checkpoint for the replica that loads it, up to the size of the checkpoint. That is
+// enough whenever its link is faster than the writers.
+type hold struct {
+	index   uint64
+	sending func() bool
+	seen    time.Time // when it was last being sent
+}
+
+// budget is never less than what the last snapshot had to copy, which bounds write amplification.
 func (c *compactor) budget() int64 {
-	return max(cmp.Or(c.g.cfg.LogBytes, defaultLogBytes), c.snapshotSize.Load())
+	return max(cmp.Or(c.g.cfg.LogBytes, defaultLogBytes), c.copied.Load())
 }
 
 // resume accounts for what was written before this start.
-func (c *compactor) resume(snapshots raft.SnapshotStore) error {
-	all, err := snapshots.List()
-	if err != nil {
-		return err
-	}
+func (c *compactor) resume() error {
 	log, from := c.g.log, uint64(0)
-	if len(all) > 0 {
-		from = all[0].Index + 1
-		c.snapshotSize.Store(all[0].Size)
+	if snap := c.g.stored.newest(); snap != nil {
+		from = snap.Index + 1
+		c.installed(snap)
 	}
-	size, err := log.l.db.EstimateDiskUsage(log.key(from), log.key(^uint64(0)))
+	size, err := log.l.db.EstimateDiskUsage(log.key(from), log.key(math.MaxUint64))
 	c.appended.Store(int64(size))
 	return err
+}
+
+// installed is told of a snapshot that this compactor did not take.
+func (c *compactor) installed(snap *storedSnapshot) {
+	c.state.Store(snap.Size)
+	if !snap.linked {
+		c.copied.Store(snap.Size)
+	}
 }
 
 // grow counts entries that were applied: a snapshot covers no others.
@@ -58,27 +92,97 @@ func (c *compactor) grow(es []*raft.Log) {
 	for _, e := range es {
 		size += len(e.Data) + entryOverhead
 	}
+	c.recent.Add(int64(size))
 	if c.appended.Add(int64(size)) > c.budget() {
-		select {
-		case c.due <- struct{}{}:
-		default:
-		}
+		c.wake()
 	}
 }
 
+func (c *compactor) wake() {
+	select {
+	case c.due <- struct{}{}:
+	default:
+	}
+}
+
+func (c *compactor) hold(index uint64, sending func() bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.holds = append(c.holds, &hold{index: index, sending: sending, seen: time.Now()})
+}
+
+// held returns the lowest index that is held, or math.MaxUint64.
+func (c *compactor) held(snapshotSize int64) uint64 {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	grace, index := holdGrace+time.Duration(snapshotSize/installSpeed)*time.Second, uint64(math.MaxUint64)
+	c.holds = slices.DeleteFunc(c.holds, func(h *hold) bool {
+		if h.sending() {
+			h.seen = time.Now()
+		}
+		return time.Since(h.seen) > grace
+	})
+	for _, h := range c.holds {
+		index = min(index, h.index)
+	}
+	return index
+}
+
+// measure returns the present usage. What it cannot measure counts as nothing.
+func (c *compactor) measure() usage {
+	log, snap := c.g.log, c.g.stored.newest()
+	u := usage{
+		budget: c.budget(), appended: c.appended.Load(), state: -1, full: c.g.Room() != nil,
+		quiet:   c.quiet.Load() && c.recent.Load() <= quietBytes,
+		missing: snap == nil && log.compacted() > 0 || snap != nil && snap.lost.Load(),
+	}
+	first, _ := log.FirstIndex()
+	if end := c.g.Committed(); first > 0 && first+recentLeast < end {
+		size, _ := log.l.db.EstimateDiskUsage(log.key(first), log.key(end-recentLeast))
+		u.log = int64(size)
+	}
+	if snap != nil {
+		u.snapshot, u.pinned = snap.Size, snap.pinned()
+	}
+	u.copying = c.held(u.snapshot) != math.MaxUint64
+	if machine, ok := c.g.cfg.Machine.(Sized); ok && max(u.log, u.snapshot) > retainedMin {
+		if size, err := machine.RecordBytes(); err == nil {
+			u.state = size
+		}
+	}
+	if before := c.state.Load(); u.state >= 0 && u.state < before/2 { // also where no file is shared
+		u.pinned = max(u.pinned, before-u.state)
+	}
+	return u
+}
+
 func (c *compactor) run(ctx context.Context) {
+	tick := time.NewTimer(usageInterval + idle.UntilTick(usageInterval))
+	defer tick.Stop()
 	for pause := snapshotPause; ; {
 		select {
 		case <-ctx.Done():
 			return
 		case <-c.due:
+		case <-tick.C:
+			tick.Reset(idle.UntilTick(usageInterval))
+			c.quiet.Store(c.recent.Swap(0) <= quietBytes)
 		}
-		if c.appended.Load() <= c.budget() || c.g.Room() != nil {
+		u := c.measure()
+		why := u.snapshotDue()
+		if why == "" {
+			if u.quiet || u.full {
+				c.g.log.reclaim()
+			}
 			continue
 		}
-		if err := c.g.await(ctx, c.g.raft.Snapshot()); err != nil { // raft logs it
+		switch err := c.snapshot(ctx); {
+		case ctx.Err() != nil:
+			return
+		case err != nil:
 			pause = min(2*pause, time.Minute)
-		} else {
+			c.g.cfg.Logger.Warn("a snapshot is due and cannot be taken", "reason", why, "error", err, "retry", pause)
+		default:
 			pause = snapshotPause
 		}
 		select {
@@ -88,29 +192,68 @@ func (c *compactor) run(ctx context.Context) {
 	}
 }
 
-// snapshotted is told of a snapshot of size bytes that replaces covered bytes of log, just before raft compacts. It sets
-// how many entries stay.
-func (c *compactor) snapshotted(size, covered int64) error {
-	c.snapshotSize.Store(size)
-	c.appended.Add(-covered)
-	log := c.g.log
-	it, err := log.l.db.NewIter(&pebble.IterOptions{LowerBound: log.key(0), UpperBound: log.key(^uint64(0))})
+// snapshot takes one. Raft refuses until it has applied something since the start; its last snapshot is then the one
+// that it was started with, and that is written again.
+func (c *compactor) snapshot(ctx context.Context) error {
+	err := c.g.await(ctx, c.g.raft.Snapshot())
+	if !errors.Is(err, raft.ErrNothingNewToSnapshot) || c.g.resumedFrom == nil {
+		return err
+	}
+	state, err := c.g.fsm.Snapshot()
 	if err != nil {
 		return err
 	}
-	keep, bytes := uint64(0), int64(0)
-	for ok := it.Last(); ok && (keep < c.g.cfg.trailing || size > quickTransfer && bytes < size); ok = it.Prev() {
-		value := it.LazyValue()
-		if bytes += int64(value.Len()); bytes > c.budget() {
+	defer state.Release()
+	sink, err := c.g.stored.create(*c.g.resumedFrom)
+	if err != nil {
+		return err
+	}
+	return state.Persist(sink)
+}
+
+// snapshotted is told of a new snapshot, whose state is at index applied and replaces covered bytes of log. It trims the
+// log.
+func (c *compactor) snapshotted(snap *storedSnapshot, applied uint64, covered int64) error {
+	c.appended.Add(-covered)
+	c.copied.Store(snap.copied())
+	u := c.measure()
+	c.state.Store(max(u.state, 0))
+	from, err := c.firstRetained(u)
+	if err != nil {
+		return err
+	}
+	log := observedLog{c.g.log, c.g}
+	first, _ := log.FirstIndex()
+	last, _ := log.LastIndex()
+	from = max(first, min(from, snap.Index+1, applied+1)) // a feed that has the state goes on from applied
+	c.g.cfg.Logger.Info("took a snapshot", "bytes", snap.Size, "bytes_copied", snap.copied(), "entries_kept", last+1-from)
+	if first == 0 || from == first {
+		return nil
+	}
+	return log.DeleteRange(first, from-1)
+}
+
+// firstRetained returns the first entry that stays in the log.
+func (c *compactor) firstRetained(u usage) (from uint64, _ error) {
+	log, held, limit := c.g.log, c.held(u.snapshot), u.retained()
+	it, err := log.l.db.NewIter(&pebble.IterOptions{LowerBound: log.key(0), UpperBound: log.key(math.MaxUint64)})
+	if err != nil {
+		return 0, err
+	}
+	count, bytes := uint64(0), int64(0)
+	for ok := it.Last(); ok; ok = it.Prev() {
+		index, value := binary.BigEndian.Uint64(it.Key()[len(log.prefix)+1:]), it.LazyValue()
+		bytes += int64(value.Len())
+		wanted := count < c.g.cfg.trailing || u.snapshot > quickTransfer && bytes < u.snapshot
+		needed := count < recentLeast || index > held && !u.full && bytes <= max(u.budget, u.snapshot)
+		if !needed && (!wanted || bytes > limit) {
 			break
 		}
 		if !log.isChunk(it.Key()) {
-			keep++
+			from, count = index, count+1
 		}
 	}
-	keep = max(keep, recentLeast)
-	c.g.cfg.Logger.Info("took a snapshot", "bytes", size, "entries_kept", keep)
-	return errors.Join(it.Close(), c.g.reconfigure(func(rc *raft.ReloadableConfig) { rc.TrailingLogs = keep }))
+	return from, it.Close()
 }
 
 // reconfigure changes raft's settings; several goroutines do.

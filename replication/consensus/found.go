@@ -1,13 +1,12 @@
 package consensus
 
 import (
-	"errors"
+	"context"
 	"fmt"
 	"log/slog"
+	"os"
+	"path/filepath"
 
-	"github.com/hashicorp/raft"
-
-	"graticule/internal/durable"
 	"graticule/replication"
 )
 
@@ -19,22 +18,24 @@ func Found(cfg Config, servers []string, dir string) error {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	if err := durable.Folder(cfg.Dir); err != nil {
-		return fmt.Errorf("make snapshot folder: %w", err)
-	}
-	snaps, err := raft.NewFileSnapshotStoreWithLogger(cfg.Dir, snapshotsKept, libraryLog(cfg.Logger, cfg.Group))
+	snaps, err := openSnapshots(context.Background(), cfg)
 	if err != nil {
-		return fmt.Errorf("open snapshots: %w", err)
+		return err
+	}
+	if snaps.links() { // which moves the checkpoint
+		clone := filepath.Join(cfg.Dir, "checkpoint")
+		defer func() { _ = os.RemoveAll(clone) }()
+		if err := cloneCheckpoint(dir, clone); err != nil {
+			return err
+		}
+		dir = clone
 	}
 	at := replication.Founding(0)
-	sink, err := snaps.Create(raft.SnapshotVersionMax, at.Index, at.Term, votersOf(servers), at.Index, &wire{server: cfg.Server})
+	sink, err := snaps.create(*stateMeta(at, votersOf(servers), at.Index))
+	if err == nil {
+		err = sink.save(dir)
+	}
 	if err != nil {
-		return fmt.Errorf("found group: %w", err)
-	}
-	if err := replication.Pack(sink, dir); err != nil {
-		return errors.Join(err, sink.Cancel())
-	}
-	if err := sink.Close(); err != nil {
 		return fmt.Errorf("found group: %w", err)
 	}
 	log, err := cfg.Log.group(cfg.Group)

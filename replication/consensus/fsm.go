@@ -14,7 +14,6 @@ import (
 
 	"graticule/internal/waiter"
 	"graticule/replication"
-	"graticule/replication/internal/transfer"
 )
 
 // fsm is raft's view of a state machine.
@@ -95,44 +94,66 @@ func (f *fsm) unapplied(out []any) []any {
 	return out
 }
 
-// Snapshot takes a checkpoint; Persist streams it.
+// Snapshot takes a checkpoint; Persist stores it.
 func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.stuck != nil { // raft counts entries as applied that are not
 		return nil, f.stuck
 	}
-	dir := filepath.Join(f.dir, "checkpoint")
-	if err := os.RemoveAll(dir); err != nil {
-		return nil, fmt.Errorf("clear checkpoint: %w", err)
-	}
-	if _, err := f.machine.Checkpoint(dir); err != nil {
+	if err := f.g.cfg.Log.cfg.Room.Spare(0); err != nil {
 		return nil, err
 	}
-	return &snapshot{dir: dir, compactor: &f.g.compactor, covered: f.g.compactor.appended.Load()}, nil
+	scratch, err := os.MkdirTemp(f.dir, "checkpoint-")
+	if err != nil {
+		return nil, fmt.Errorf("make checkpoint folder: %w", err)
+	}
+	s := &snapshot{scratch: scratch, compactor: &f.g.compactor, covered: f.g.compactor.appended.Load()}
+	if s.at, err = f.machine.Checkpoint(s.dir()); err != nil {
+		s.Release()
+		return nil, err
+	}
+	return s, nil
 }
 
-// Restore replaces the machine's state by the snapshot being installed, whose files are staged already.
-func (f *fsm) Restore(io.ReadCloser) error {
+// Restore replaces the machine's state by the snapshot being installed, whose files are on disk already.
+func (f *fsm) Restore(source io.ReadCloser) error {
 	meta := f.g.installer.ready.Load()
 	if meta == nil {
 		return raft.ErrRaftShutdown
 	}
-	f.g.compactor.snapshotSize.Store(meta.Size)
+	if wrapper, ok := source.(raft.ReadCloserWrapper); ok {
+		source = wrapper.WrappedReadCloser()
+	}
+	r := source.(*snapshotReader)
+	f.g.compactor.installed(r.snap)
+	if r.snap.linked {
+		return f.restoreStored(r, meta)
+	}
 	return f.restore(f.g.installer.staging(), meta)
 }
 
-// restoreArchive replaces the machine's state by a stored snapshot.
-func (f *fsm) restoreArchive(rc io.ReadCloser, meta *raft.SnapshotMeta) error {
-	defer rc.Close()
+// restoreStored replaces the machine's state by a stored snapshot.
+func (f *fsm) restoreStored(source io.Reader, meta *raft.SnapshotMeta) error {
 	dir := filepath.Join(f.dir, "incoming")
-	if err := os.RemoveAll(dir); err != nil {
+	err := os.RemoveAll(dir)
+	if err != nil {
 		return fmt.Errorf("clear incoming snapshot: %w", err)
 	}
-	if err := replication.Unpack(rc, dir); err != nil {
-		return err
+	defer func() { _ = os.RemoveAll(dir) }()
+	r, own := source.(*snapshotReader)
+	if own && r.snap.linked {
+		err = cloneCheckpoint(r.snap.content(), dir)
+	} else {
+		err = replication.Unpack(source, dir)
 	}
-	return f.restore(dir, meta)
+	if err == nil {
+		err = f.restore(dir, meta)
+	}
+	if own {
+		return r.failed(err)
+	}
+	return err
 }
 
 func (f *fsm) restore(dir string, meta *raft.SnapshotMeta) error {
@@ -158,26 +179,24 @@ func (f *fsm) restore(dir string, meta *raft.SnapshotMeta) error {
 	return nil
 }
 
+// snapshot is a checkpoint on its way into the snapshot store.
 type snapshot struct {
-	dir       string
+	scratch   string
+	at        replication.Position
 	compactor *compactor
 	covered   int64 // bytes of log that it replaces
 }
 
-// Persist writes the checkpoint's files as one archive.
+func (s *snapshot) dir() string { return filepath.Join(s.scratch, "files") }
+
+// Persist stores the checkpoint and trims the log.
 func (s *snapshot) Persist(sink raft.SnapshotSink) error {
-	size, err := transfer.Size(s.dir)
-	if err == nil {
-		err = replication.Pack(sink, s.dir)
-	}
-	if err != nil {
-		return errors.Join(err, sink.Cancel())
-	}
-	if err := sink.Close(); err != nil {
+	own := sink.(*snapshotSink)
+	if err := own.save(s.dir()); err != nil {
 		return err
 	}
-	return s.compactor.snapshotted(size, s.covered)
+	return s.compactor.snapshotted(own.snap, s.at.Index, s.covered)
 }
 
-// Release removes the checkpoint.
-func (s *snapshot) Release() { _ = os.RemoveAll(s.dir) }
+// Release removes what is left of the checkpoint.
+func (s *snapshot) Release() { _ = os.RemoveAll(s.scratch) }

@@ -5,14 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"net"
+	"os"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
 
-	"graticule/internal/durable"
 	"graticule/replication"
 )
 
@@ -59,9 +60,13 @@ type Config struct {
 	// Level returns the cluster's format level; nil means 1. From level 2 on, interrupted snapshots resume and large
 	// entries are stored in chunks.
 	Level func() replication.FormatLevel
-	// LogBytes is by how much the log grows between two snapshots, and how much of it is kept behind one, unless a
-	// snapshot is larger; 0 means 256 MiB.
+	// LogBytes is by how much the log grows between two snapshots, and the most that is kept behind one, unless a
+	// snapshot copies more; 0 means 256 MiB.
 	LogBytes int64
+
+	// Frees reports whether a command serves to free space. Such commands are accepted on a disk that is too full for
+	// others. Nil means that none does.
+	Frees func(data []byte) bool
 
 	trailing uint64 // entries kept behind a snapshot; 0 means trailingLogs
 }
@@ -81,11 +86,9 @@ type Observer func(e replication.Entry, stage Stage, began, ended time.Time)
 
 // Limits and sizes of a group.
 const (
-	trailingLogs      = 100_000
-	snapshotThreshold = 100_000
-	rpcsInFlight      = 64
-	commitTick        = 100 * time.Millisecond // followers that missed a notice hear of a commit after about twice this
-	snapshotsKept     = 2
+	trailingLogs = 100_000
+	rpcsInFlight = 64
+	commitTick   = 100 * time.Millisecond // followers that missed a notice hear of a commit after about twice this
 )
 
 // Group is this server's member of one raft group.
@@ -93,7 +96,8 @@ type Group struct {
 	cfg       Config
 	raft      *raft.Raft
 	log       *groupLog
-	snapshots raft.SnapshotStore
+	snapshots raft.SnapshotStore // as raft sees them
+	stored    *snapshotStore
 	wire      *wire
 	elector   *elector
 	handing   handing
@@ -104,6 +108,7 @@ type Group struct {
 	floor     atomic.Uint64 // the index applied then
 	stop      chan struct{}
 	busy      busy
+	crowded   atomic.Bool // see SetQuorumFull
 	wg        sync.WaitGroup
 
 	closing       context.CancelFunc // ends waits of the state machine
@@ -111,12 +116,13 @@ type Group struct {
 	outcomes      outcomes
 	installer     installer
 	compactor     compactor
-	reloading     sync.Mutex // held while raft's settings are changed
-	resumedAt     uint64     // the index of the state that raft took for a snapshot at the start, or 0
+	reloading     sync.Mutex         // held while raft's settings are changed
+	resumedAt     uint64             // the index of the state that raft took for a snapshot at the start, or 0
+	resumedFrom   *raft.SnapshotMeta // that state, or the snapshot that raft started with, or nil
 }
 
 // Open opens the group from what its log holds.
-func Open(cfg Config) (*Group, error) {
+func Open(cfg Config) (_ *Group, err error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
@@ -127,18 +133,19 @@ func Open(cfg Config) (*Group, error) {
 	if err != nil {
 		return nil, err
 	}
-	log.level = cfg.Level
-	if err := durable.Folder(cfg.Dir); err != nil {
-		return nil, fmt.Errorf("make snapshot folder: %w", err)
+	log.level, log.frees = cfg.Level, cfg.Frees
+	ctx, cancel := context.WithCancel(context.Background())
+	defer func() {
+		if err != nil {
+			cancel()
+		}
+	}()
+	snaps, err := openSnapshots(ctx, cfg)
+	if err != nil {
+		return nil, err
 	}
 	quiet := libraryLog(cfg.Logger, cfg.Group)
-	snaps, err := raft.NewFileSnapshotStoreWithLogger(cfg.Dir, snapshotsKept, quiet)
-	if err != nil {
-		return nil, fmt.Errorf("open snapshots: %w", err)
-	}
-	g := &Group{cfg: cfg, log: log, stop: make(chan struct{})}
-	ctx, cancel := context.WithCancel(context.Background())
-	g.closing = cancel
+	g := &Group{cfg: cfg, log: log, stored: snaps, stop: make(chan struct{}), closing: cancel}
 	g.fsm = &fsm{ctx: ctx, machine: cfg.Machine, log: log, dir: cfg.Dir, seen: observed{report: cfg.Observe}, g: g}
 	g.followers.g = g
 	known, err := resume(g.fsm, log, snaps)
@@ -151,10 +158,14 @@ func Open(cfg Config) (*Group, error) {
 	if known.state != nil {
 		g.resumedAt = known.state.Index
 	}
+	if all, _ := known.List(); len(all) > 0 {
+		g.resumedFrom = all[0]
+	}
 	g.installer.g, g.installer.turn = g, make(chan struct{}, 1)
 	g.installer.joining.Store(cfg.Joining || cfg.Machine.Applied().Index == 0)
 	g.compactor.g, g.compactor.due = g, make(chan struct{}, 1)
-	if err := g.compactor.resume(snaps); err != nil {
+	snaps.damaged = g.compactor.wake
+	if err := g.compactor.resume(); err != nil {
 		return nil, fmt.Errorf("resume raft group %s: %w", cfg.Group, err)
 	}
 	g.wire = newWire(cfg.Network, cfg.Server, quiet)
@@ -169,7 +180,7 @@ func Open(cfg Config) (*Group, error) {
 	rc.MaxAppendEntries = entriesAtOnce(cfg.RTT)
 	rc.BatchApplyCh = true
 	rc.NoLegacyTelemetry = true
-	rc.SnapshotThreshold, rc.TrailingLogs = snapshotThreshold, cfg.trailing
+	rc.SnapshotThreshold, rc.TrailingLogs = math.MaxUint64, math.MaxUint64 // the compactor does both
 	rc.NoSnapshotRestoreOnStart = true
 	g.elector = newElector(g.wire, cfg)
 	g.wire.admit = func(m raft.RPC) bool {
@@ -381,14 +392,18 @@ func (g *Group) Entries(from uint64, maxBytes int) ([]replication.Entry, error) 
 	return out, nil
 }
 
-// Checkpoint writes a copy of the state machine into dir.
+// Checkpoint writes a copy of the state machine into dir. The log keeps the entries that follow it while dir exists.
 func (g *Group) Checkpoint(dir string) (replication.Position, error) {
 	g.fsm.mu.Lock()
 	defer g.fsm.mu.Unlock()
 	if g.fsm.ctx.Err() != nil { // the machine may be closed
 		return replication.Position{}, raft.ErrRaftShutdown
 	}
-	return g.cfg.Machine.Checkpoint(dir)
+	at, err := g.cfg.Machine.Checkpoint(dir)
+	if err == nil {
+		g.compactor.hold(at.Index, func() bool { _, err := os.Stat(dir); return err == nil })
+	}
+	return at, err
 }
 
 // Close stops this member.

@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -39,6 +40,8 @@ type LogDB struct {
 	db      *pebble.DB
 	cfg     LogConfig
 	pace    pace
+	wal     *walFiles
+	purger  purger
 	writers writers     // of what is sent ahead of the disk
 	chunked atomic.Bool // the version was raised since the start
 }
@@ -57,11 +60,15 @@ func OpenLogDB(cfg LogConfig) (*LogDB, error) {
 			quit.Now(3)
 		}
 	}
-	if err := checkWAL(cfg.FS, cfg.Dir); err != nil {
+	wal, err := openWALFiles(cfg.FS, cfg.Dir)
+	if err == nil {
+		err = wal.check()
+	}
+	if err != nil {
 		return nil, fmt.Errorf("open log store: %w", err)
 	}
 	db, err := pebble.Open(cfg.Dir, &pebble.Options{
-		FS: cfg.Room.FS(cfg.FS), FormatMajorVersion: pebble.FormatValueSeparation, MemTableSize: 8 << 20, MemTableStopWritesThreshold: 4,
+		FS: cfg.Room.FS(wal), FormatMajorVersion: pebble.FormatValueSeparation, MemTableSize: 8 << 20, MemTableStopWritesThreshold: 4,
 		L0CompactionThreshold: 4, L0StopWritesThreshold: 1000, CacheSize: 2 << 20, Logger: logLogger{cfg},
 		EventListener: &pebble.EventListener{DataCorruption: func(i pebble.DataCorruptionInfo) {
 			cfg.OnFatal(fmt.Errorf("%w: %s is damaged", ErrLogLost, i.Path))
@@ -73,9 +80,13 @@ func OpenLogDB(cfg LogConfig) (*LogDB, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open log store: %w", err)
 	}
-	l := &LogDB{db: db, cfg: cfg, writers: make(writers)}
-	if err := l.checkFormat(); err != nil {
-		return nil, errors.Join(err, db.Close())
+	l := &LogDB{db: db, cfg: cfg, wal: wal, writers: make(writers)}
+	l.purger.life, l.purger.stop = context.WithCancel(context.Background())
+	if err = l.checkFormat(); err == nil {
+		err = l.resumePurges()
+	}
+	if err != nil {
+		return nil, errors.Join(err, l.Close())
 	}
 	return l, nil
 }
@@ -112,15 +123,18 @@ func (l logLogger) Fatalf(format string, args ...any) { l.cfg.OnFatal(fmt.Errorf
 // Close closes the log database; its groups must be closed before.
 func (l *LogDB) Close() error {
 	close(l.writers)
+	l.purger.stop()
+	l.purger.wg.Wait()
 	return l.db.Close()
 }
 
-// Drop removes everything of a group.
+// Drop removes everything of a group. Its bytes leave the disk in the background, also across a restart.
 func (l *LogDB) Drop(group string) error {
-	p := groupPrefix(group)
-	if err := l.db.DeleteRange(p, append(p[:len(p):len(p)], 0xff), pebble.Sync); err != nil {
+	start, end := groupPrefix(group), append(groupPrefix(group), 0xff)
+	if err := l.db.DeleteRange(start, end, pebble.Sync); err != nil {
 		return fmt.Errorf("drop log of %s: %w", group, err)
 	}
+	l.purge(start, end)
 	return nil
 }
 
@@ -134,6 +148,9 @@ type groupLog struct {
 	l      *LogDB
 	prefix []byte
 	level  func() replication.FormatLevel // nil means 1
+	frees  func(data []byte) bool         // see Config.Frees
+
+	reclaimed atomic.Uint64 // up to where the entries below the log are known to take little space
 
 	mu          sync.Mutex // what follows
 	first, last uint64
@@ -289,10 +306,20 @@ func (g *groupLog) mayGrow(es []*raft.Log) error {
 	if g.cut {
 		return nil
 	}
+	if g.l.cfg.Room.Margin() == nil {
+		return nil
+	}
+	size, command, frees := 0, false, false
 	for _, e := range es {
-		if e.Type == raft.LogCommand {
-			return g.l.cfg.Room.Err()
+		if size += len(e.Data); e.Type == raft.LogCommand {
+			command, frees = true, frees || g.frees != nil && g.frees(e.Data)
 		}
+	}
+	switch {
+	case frees: // the entries before it are in its way
+		return g.l.cfg.Room.Spare(int64(size))
+	case command:
+		return g.l.cfg.Room.Margin()
 	}
 	return nil
 }
@@ -387,6 +414,9 @@ func (g *groupLog) commit(b *pebble.Batch) error {
 // write syncs b; one that hangs, or fails, ends the process: raft's memory and
 // the disk would no longer agree.
 func (g *groupLog) write(b *pebble.Batch) error {
+	if !g.l.wal.marking.Load() && g.level != nil && g.level() >= replication.Level3 {
+		g.l.wal.marking.Store(true)
+	}
 	defer g.watch()()
 	began := time.Now()
 	if err := b.Commit(pebble.Sync); err != nil {
@@ -412,7 +442,7 @@ func (g *groupLog) DeleteRange(first, last uint64) error {
 	g.mu.Lock()
 	suffix := last >= g.last
 	g.mu.Unlock()
-	if err := g.l.cfg.Room.Err(); err != nil && suffix {
+	if err := g.l.cfg.Room.Small(); err != nil && suffix {
 		return err
 	}
 	g.recent.clear()
@@ -440,7 +470,7 @@ func (g *groupLog) DeleteRange(first, last uint64) error {
 	default:
 		g.last = first - 1
 	}
-	g.cut = suffix
+	g.cut = g.cut || suffix
 	return nil
 }
 

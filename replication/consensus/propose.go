@@ -18,6 +18,32 @@ import (
 // for proposals.
 func (g *Group) Room() error { return g.cfg.Log.cfg.Room.Err() }
 
+// RoomFor is Room for a command of size bytes, which also fails while a quorum lacks room. Either is no obstacle to a
+// command that frees space; frees is asked only then.
+func (g *Group) RoomFor(size int, frees func() bool) error {
+	err := g.Room()
+	if err == nil && g.crowded.Load() {
+		err = fmt.Errorf("%w on too many primaries", room.ErrFull)
+	}
+	if err != nil && frees() {
+		return g.cfg.Log.cfg.Room.Spare(int64(size))
+	}
+	return err
+}
+
+// SetQuorumFull tells a leader whether so many members lack room that the others are no quorum. It then refuses
+// commands, whose outcome would otherwise stay open until there is room.
+func (g *Group) SetQuorumFull(full bool) { g.crowded.Store(full) }
+
+// Refusal returns what a client should be told of an error of this member. While a quorum has room a leader without it is
+// about to hand over, so that room.ErrFull becomes ErrNotLeader.
+func (g *Group) Refusal(err error) error {
+	if errors.Is(err, room.ErrFull) && !g.crowded.Load() && len(g.Voters()) > 1 {
+		return ErrNotLeader
+	}
+	return err
+}
+
 // Pending is a proposal on its way.
 type Pending struct {
 	group  *Group
@@ -29,7 +55,7 @@ type Pending struct {
 
 // Propose hands data to the group; calls by one goroutine keep their order in the log.
 func (g *Group) Propose(data []byte) *Pending {
-	if err := g.Room(); err != nil {
+	if err := g.RoomFor(len(data), func() bool { return g.cfg.Frees != nil && g.cfg.Frees(data) }); err != nil {
 		return &Pending{full: err}
 	}
 	p := &Pending{group: g, future: g.raft.Apply(data, 0), done: make(chan struct{})}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"graticule/internal/durable"
 	"graticule/replication"
 )
 
@@ -14,6 +15,10 @@ import (
 // entries that it does not hold, or others than it holds: this member may have
 // acknowledged what it no longer has, and must not vote.
 var ErrLogLost = errors.New("part of this server's raft log is lost, so it must not vote: start it with an empty data folder, and it joins the others as a new server; where there are no others, restore a backup")
+
+// ErrStateLost means that the state machine lacks entries which neither the log nor a sound snapshot has. Log and votes
+// are intact: the member can be opened once its state was copied from another.
+var ErrStateLost = errors.New("the store and its snapshot are both lost, and must be copied from another server")
 
 // resumed are the snapshots as raft sees them. While raft starts, the durable
 // state machine itself stands before them: raft would otherwise hand it all
@@ -50,13 +55,9 @@ func resume(f *fsm, log *groupLog, snaps raft.SnapshotStore) (*resumed, error) {
 	if len(metas) > 0 {
 		newest = metas[0]
 	}
-	if f.machine.Applied().Index < newest.Index {
-		_, r, err := snaps.Open(newest.ID)
-		if err != nil {
-			return nil, fmt.Errorf("open snapshot: %w", err)
-		}
-		if err := f.restoreArchive(r, newest); err != nil {
-			return nil, fmt.Errorf("restore the newest snapshot: %w", err)
+	if !log.changesNothing(f.machine.Applied().Index, newest) {
+		if err := restoreNewest(f, snaps, newest); err != nil {
+			return nil, err
 		}
 	}
 	for _, m := range metas {
@@ -101,6 +102,65 @@ func resume(f *fsm, log *groupLog, snaps raft.SnapshotStore) (*resumed, error) {
 		return out, log.whole(1)
 	}
 	return out, nil
+}
+
+// restoreNewest brings the state machine up to a snapshot. Without a sound one the log may still reach back far enough.
+func restoreNewest(f *fsm, snaps raft.SnapshotStore, newest *raft.SnapshotMeta) error {
+	_, r, err := snaps.Open(newest.ID)
+	if err == nil {
+		err = errors.Join(f.restoreStored(r, newest), r.Close())
+	}
+	if durable.Damaged(err) {
+		err = f.replay(newest, err)
+	}
+	if err != nil {
+		return fmt.Errorf("restore the newest snapshot: %w", err)
+	}
+	return nil
+}
+
+// replay applies the log up to a snapshot that cannot be restored because of cause. Those entries are committed if the
+// log has the snapshot's last one.
+func (f *fsm) replay(to *raft.SnapshotMeta, cause error) error {
+	var e raft.Log
+	next := f.machine.Applied().Index + 1
+	if first, _ := f.log.FirstIndex(); first > next || f.log.getHeader(to.Index, &e) != nil || e.Term != to.Term {
+		return fmt.Errorf("%w: %w", ErrStateLost, cause)
+	}
+	var batch []replication.Entry
+	for size := 0; next <= to.Index; next++ {
+		if err := f.log.GetLog(next, &e); err != nil {
+			return fmt.Errorf("%w: entry %d: %v", ErrLogLost, next, err)
+		}
+		switch e.Type { // as raft chooses what the state machine sees
+		case raft.LogCommand:
+			batch, size = append(batch, replication.Entry{Term: e.Term, Index: next, Data: e.Data}), size+len(e.Data)+entryOverhead
+		case raft.LogConfiguration:
+			batch = append(batch, replication.Entry{Term: e.Term, Index: next})
+		}
+		if size >= payloadsMax || next == to.Index {
+			if _, err := f.machine.Apply(batch); err != nil {
+				return err
+			}
+			batch, size = nil, 0
+		}
+	}
+	return nil
+}
+
+// changesNothing tells whether a state at an index is that of a snapshot, or newer. A snapshot may end with entries that
+// never reach the state machine.
+func (g *groupLog) changesNothing(applied uint64, snapshot *raft.SnapshotMeta) bool {
+	for i := snapshot.Index; i > applied; i-- {
+		var e raft.Log
+		if g.getHeader(i, &e) != nil || e.Type != raft.LogBarrier && e.Type != raft.LogNoop {
+			return false
+		}
+		if i == snapshot.Index && (e.Term != snapshot.Term || e.Type == raft.LogNoop) { // see discardBelow
+			return false
+		}
+	}
+	return true
 }
 
 // whole gives an error unless the log goes on from an index, without holes, and has a

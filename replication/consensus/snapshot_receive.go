@@ -2,11 +2,13 @@ package consensus
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync/atomic"
 
 	"github.com/hashicorp/raft"
@@ -14,6 +16,9 @@ import (
 	"graticule/replication"
 	"graticule/replication/internal/transfer"
 )
+
+// installSpace is how many times its size a snapshot may take until it is installed: staged, stored, and as pages.
+const installSpace = 3
 
 // installer receives snapshots. Raft would read one inside its main loop, deaf to heartbeats and votes, and start over
 // after each broken connection. So the files are staged on disk first, and raft gets them when they are complete.
@@ -104,14 +109,19 @@ func (i *installer) unneeded(q *raft.InstallSnapshotRequest) *raft.InstallSnapsh
 }
 
 func (i *installer) stage(conn net.Conn, in io.Reader, kind messageKind, size int64) error {
-	if err := i.g.Room(); err != nil {
+	// A full member takes a snapshot that is small, as it is after the others have deleted much: its state then shrinks.
+	room := i.g.Room
+	if disk := i.g.cfg.Log.cfg.Room; room() != nil && disk.Spare(installSpace*size) == nil {
+		room = func() error { return disk.Spare(0) }
+	}
+	if err := room(); err != nil {
 		return err
 	}
 	i.cleaned.Store(false)
 	i.copying.Begin(size)
-	progress := func(n int) error { i.copying.Add(n); return i.g.Room() }
+	progress := func(n int) error { i.copying.Add(n); return room() }
 	if kind == messageSnapshot {
-		return transfer.Unpack(in, i.staging(), progress) // raft checks the size, should it end between two files
+		return transfer.Unpack(in, i.staging(), progress) // install checks the size, should it end between two files
 	}
 	send := func(batch []byte) error { return writeRawFrame(conn, messageInventory, batch) }
 	if err := transfer.List(i.staging(), send); err != nil {
@@ -134,12 +144,11 @@ func (i *installer) installOwn(q *raft.InstallSnapshotRequest) (any, error) {
 	if _, err := i.g.Checkpoint(dir); err != nil {
 		return nil, err
 	}
-	archive, stop := transfer.Archive(dir)
-	size, err := io.Copy(io.Discard, archive)
-	if stop(); err != nil {
+	files, err := listFiles(dir)
+	if err != nil {
 		return nil, err
 	}
-	q.Size = size
+	q.Size = archiveSize(files)
 	return i.install(q, dir)
 }
 
@@ -148,15 +157,29 @@ func (i *installer) install(q *raft.InstallSnapshotRequest, dir string) (any, er
 	if answer := i.unneeded(q); answer != nil {
 		return answer, nil
 	}
-	archive, stop := transfer.Archive(dir)
-	defer stop()
+	files, err := listFiles(dir)
+	if err != nil {
+		return nil, err
+	}
+	if size := archiveSize(files); size != q.Size {
+		return nil, fmt.Errorf("%w: %d of %d bytes", transfer.ErrMalformed, size, q.Size)
+	}
+	stored, archive := *q, io.NopCloser(strings.NewReader(""))
+	if i.g.stored.links() { // raft copies nothing, and the snapshot takes the folder over
+		stored.Size = 0
+		i.g.stored.staged.Store(&dir)
+		defer i.g.stored.staged.Store(nil)
+	} else {
+		archive = packed(dir)
+	}
+	defer func() { _ = archive.Close() }()
 	i.ready.Store(&raft.SnapshotMeta{
 		Index: q.LastLogIndex, Term: q.LastLogTerm, ConfigurationIndex: q.ConfigurationIndex, Size: q.Size,
 	})
 	defer i.ready.Store(nil)
 	defer i.g.busy.writing(q.Size)()
 	answers := make(chan raft.RPCResponse, 1)
-	a, err := i.g.wire.handle(raft.RPC{Command: q, Reader: archive, RespChan: answers}, answers)
+	a, err := i.g.wire.handle(raft.RPC{Command: &stored, Reader: archive, RespChan: answers}, answers)
 	if r, ok := a.Response.(*raft.InstallSnapshotResponse); ok && r.Success {
 		i.g.cfg.Logger.Info("installed a snapshot", "index", q.LastLogIndex, "bytes", q.Size)
 		i.copying.End()

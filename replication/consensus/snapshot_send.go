@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -36,15 +38,28 @@ func (t guardedTransport) InstallSnapshot(
 	id raft.ServerID, to raft.ServerAddress, q *raft.InstallSnapshotRequest, a *raft.InstallSnapshotResponse, r io.Reader,
 ) error {
 	if q.LastLogIndex < t.followers.g.resumedAt && q.LastLogIndex <= t.log.compacted() {
-		err := t.followers.g.await(context.Background(), t.raft.Load().Snapshot())
+		err := t.followers.g.compactor.snapshot(context.Background())
 		return errors.Join(errors.New("the snapshot predates a restart and is being replaced"), err)
 	}
-	err := t.elector.InstallSnapshot(id, to, q, a, r)
+	var sent atomic.Bool
+	begin := sync.OnceFunc(func() { // not for a member that is away or refuses
+		t.followers.g.compactor.hold(q.LastLogIndex, func() bool { return !sent.Load() })
+	})
+	err := t.elector.InstallSnapshot(id, to, q, a, watchedReader{r, begin})
+	sent.Store(true)
 	if err != nil {
 		t.awaitBack(id) // each attempt reads the whole snapshot for its checksum
 	}
 	return err
 }
+
+// watchedReader calls reading before each Read.
+type watchedReader struct {
+	io.Reader
+	reading func()
+}
+
+func (r watchedReader) Read(p []byte) (int, error) { r.reading(); return r.Reader.Read(p) }
 
 // InstallSnapshot sends a snapshot on a connection that ends with it.
 func (w *wire) InstallSnapshot(

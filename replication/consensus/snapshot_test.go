@@ -30,6 +30,13 @@ type snapshotWorld struct {
 	sent       atomic.Int64 // on those connections
 }
 
+// withEachLayout runs a test with archives and with linked snapshots.
+func withEachLayout(t *testing.T, test func(*testing.T, *snapshotWorld, *Group)) {
+	for _, level := range layouts {
+		withSnapshots(t, level, test)
+	}
+}
+
 func withSnapshots(t *testing.T, level replication.FormatLevel, test func(*testing.T, *snapshotWorld, *Group)) {
 	synctest.Test(t, func(t *testing.T) {
 		w := &snapshotWorld{world: foundWorld(t, 5, abc, lanDelays...), dirs: map[string]string{}}
@@ -109,7 +116,7 @@ func (w *world) expectCaughtUp(member string, restores int) {
 }
 
 func TestSlowSnapshotLeavesTheMemberResponsive(t *testing.T) {
-	for _, level := range []replication.FormatLevel{replication.Level1, replication.Level2} {
+	for _, level := range []replication.FormatLevel{replication.Level1, replication.Level2, replication.Level3} {
 		withSnapshots(t, level, func(t *testing.T, w *snapshotWorld, g *Group) {
 			w.stop("c")
 			w.write(g, 20, 100_000)
@@ -128,7 +135,7 @@ func TestSlowSnapshotLeavesTheMemberResponsive(t *testing.T) {
 }
 
 func TestSnapshotResumes(t *testing.T) {
-	withSnapshots(t, replication.Level2, func(t *testing.T, w *snapshotWorld, g *Group) {
+	withEachLayout(t, func(t *testing.T, w *snapshotWorld, g *Group) {
 		w.stop("c")
 		w.write(g, 20, 100_000)
 		w.compact("a")
@@ -147,7 +154,7 @@ func TestSnapshotResumes(t *testing.T) {
 func TestUncommittedEntriesBelowASnapshotAreDiscarded(t *testing.T) {
 	for _, tail := range []int{3, 22, 23, 100} {
 		for _, barrier := range []bool{false, true} {
-			withSnapshots(t, replication.Level2, func(t *testing.T, w *snapshotWorld, g *Group) {
+			withEachLayout(t, func(t *testing.T, w *snapshotWorld, g *Group) {
 				shared := g.Committed()
 				w.sever("a")
 				for range tail {
@@ -178,7 +185,7 @@ func TestUncommittedEntriesBelowASnapshotAreDiscarded(t *testing.T) {
 }
 
 func TestRestartedLeaderPassesOnAnInstalledSnapshot(t *testing.T) {
-	withSnapshots(t, replication.Level2, func(t *testing.T, w *snapshotWorld, g *Group) {
+	withEachLayout(t, func(t *testing.T, w *snapshotWorld, g *Group) {
 		w.stop("c")
 		w.write(g, 20, 1)
 		w.compact("a")
@@ -195,7 +202,7 @@ func TestRestartedLeaderPassesOnAnInstalledSnapshot(t *testing.T) {
 }
 
 func TestPromotedSecondaryNeedsNoSnapshot(t *testing.T) {
-	withSnapshots(t, replication.Level2, func(t *testing.T, w *snapshotWorld, g *Group) {
+	withEachLayout(t, func(t *testing.T, w *snapshotWorld, g *Group) {
 		w.evict(g, "c")
 		w.write(g, 20, 10_000)
 		w.compact("a")

@@ -6,11 +6,6 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
-	"io/fs"
-	"path/filepath"
-	"slices"
-
-	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
 // Pebble takes a damaged record in the last 32 KiB of its write-ahead log for the
@@ -42,26 +37,17 @@ func walRecord(b []byte, log uint32) (size int, synced uint64) {
 	return size, binary.LittleEndian.Uint64(b[11:])
 }
 
-// checkWAL gives an error when synced records of the newest write-ahead log in dir
-// would be forgotten.
-func checkWAL(disk vfs.FS, dir string) error {
-	names, err := disk.List(dir)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil // a new log store
+// check gives an error when synced records of the newest write-ahead log would be forgotten.
+func (w *walFiles) check() error {
+	if w.marked > w.newest {
+		return fmt.Errorf("%w: %s is missing", ErrLogLost, w.path(walName, w.marked))
 	}
-	if err != nil {
-		return err
-	}
-	names = slices.DeleteFunc(names, func(n string) bool { return filepath.Ext(n) != ".log" })
-	if len(names) == 0 {
+	if w.newest == 0 {
 		return nil
 	}
-	name := slices.Max(names)
-	var number uint32
-	if _, err := fmt.Sscanf(name, "%d.log", &number); err != nil {
-		return nil // not named by pebble
-	}
-	f, err := disk.Open(filepath.Join(dir, name))
+	_, zeroed := w.FS.(zeroedLogs)
+	name, number := w.path(walName, w.newest), w.newest
+	f, err := w.Open(name)
 	if err != nil {
 		return err
 	}
@@ -85,9 +71,27 @@ func checkWAL(disk vfs.FS, dir string) error {
 		}
 		for i := good + 1; i+walHeader <= n; i++ {
 			if size, synced := walRecord(b[i:n], number); size > 0 && synced > at+uint64(good) {
-				return fmt.Errorf("%w: %s is damaged at %d", ErrLogLost, filepath.Join(dir, name), at+uint64(good))
+				return fmt.Errorf("%w: %s is damaged at %d", ErrLogLost, name, at+uint64(good))
 			}
+		}
+		// An empty file was never written, unless the marker says so.
+		if zeroed && endsInRecords(b[good:n], walBlock-good, number) && (at > 0 || n > 0 || w.marked == number) {
+			return fmt.Errorf("%w: %s was cut off after %d bytes", ErrLogLost, name, at+uint64(n))
 		}
 		return nil // pebble looks at the blocks after this one
 	}
+}
+
+// endsInRecords tells whether a file ends where a record does or would begin, or inside one. rest is what it has after
+// its last whole record, of the space that the block has left. A zeroedFile always goes on beyond its records.
+func endsInRecords(rest []byte, space int, log uint32) bool {
+	const numbered = 11 // bytes of a header up to the number of the log
+	if len(rest) >= numbered && binary.LittleEndian.Uint32(rest[7:]) == log+1 {
+		return false // the mark of a log that was closed
+	}
+	if len(rest) < walHeader {
+		return true
+	}
+	size := walHeader + int(binary.LittleEndian.Uint16(rest[4:]))
+	return binary.LittleEndian.Uint32(rest[7:]) == log && size > len(rest) && size <= space
 }

@@ -86,7 +86,7 @@ var zeros = blocks(zeroedAhead)
 // Write writes p behind what was written last. On a full disk it fails here, where
 // a caller may make room and try again, not in the next sync.
 func (f *zeroedFile) Write(p []byte) (int, error) {
-	if err := f.fill(f.at + int64(f.used+len(p))); err != nil {
+	if err := f.fill(f.at + int64(f.used+len(p)) + diskBlock); err != nil {
 		return 0, err
 	}
 	done := 0
@@ -102,8 +102,12 @@ func (f *zeroedFile) Write(p []byte) (int, error) {
 	}
 }
 
-// fill lets the file hold zeros at least up to end.
+// fill lets the file hold zeros at least up to end. Its size is durable before records come near it, so that one which
+// ends in its records was cut off (endsInRecords).
 func (f *zeroedFile) fill(end int64) error {
+	if f.size >= end {
+		return nil
+	}
 	for f.size < end {
 		n, err := f.writeAt(zeros, f.size)
 		f.size += int64(n / diskBlock * diskBlock)
@@ -111,7 +115,7 @@ func (f *zeroedFile) fill(end int64) error {
 			return err
 		}
 	}
-	return nil
+	return f.File.SyncData()
 }
 
 // flush writes what the file does not hold yet.
@@ -145,6 +149,9 @@ func (f *zeroedFile) writeAt(p []byte, at int64) (int, error) {
 	}
 	return f.File.WriteAt(p, at)
 }
+
+// Preallocate does nothing: fill takes the space, and only as it is needed.
+func (f *zeroedFile) Preallocate(_, _ int64) error { return nil }
 
 // SyncData makes what was written durable.
 func (f *zeroedFile) SyncData() error { return errors.Join(f.flush(), f.File.SyncData()) }
