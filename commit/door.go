@@ -116,10 +116,18 @@ func (d *Door) checkLocked(ctx context.Context, c *graphstore.Commit) error {
 	if _, fenced := d.fenced[c.ID]; fenced {
 		return ErrFenced
 	}
-	if err := d.group.Room(); err != nil {
-		return err
+	if err := d.group.RoomFor(c.PayloadSize(), c.Frees); err != nil {
+		return d.refusal(err)
 	}
 	return d.window.Check(c)
+}
+
+// refusal returns the error for a proposal that found no room: ErrNotLeader if another leader will take it.
+func (d *Door) refusal(full error) error {
+	if errors.Is(d.group.Refusal(full), consensus.ErrNotLeader) {
+		return ErrNotLeader
+	}
+	return full
 }
 
 // enterTermLocked makes the window of the current term. A fresh window knows
@@ -154,7 +162,7 @@ func (d *Door) await(ctx context.Context, c *graphstore.Commit, p proposal) (App
 	case errors.Is(err, consensus.ErrNotLeader):
 		return Applied{}, ErrNotLeader
 	case errors.Is(err, room.ErrFull):
-		return Applied{}, err
+		return Applied{}, d.refusal(err)
 	case err != nil:
 		return Applied{}, errors.Join(ErrOutcomeUnknown, err)
 	case result.Err != nil:
@@ -209,7 +217,7 @@ func (d *Door) Lease(ctx context.Context, nodes, rels uint32) (graphstore.Lease,
 	env := replication.Envelope{Kind: replication.KindLease, Term: term, Time: d.now().UnixNano(), Payload: graphstore.EncodeLease(nodes, rels)}
 	r, _, err := d.group.Propose(env.Append(nil)).Wait(ctx)
 	if errors.Is(err, room.ErrFull) {
-		return graphstore.Lease{}, err
+		return graphstore.Lease{}, d.refusal(err)
 	}
 	if err != nil {
 		return graphstore.Lease{}, ErrNotLeader // ids of an entry that did get in are lost, which is harmless

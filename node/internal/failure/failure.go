@@ -39,6 +39,8 @@ func Of(err error) *status.Error {
 	case errors.Is(err, headroom.ErrNoRoom):
 		return status.New(status.MemoryPoolOutOfMemory, "50N42",
 			"The leader has too little free memory for this commit. Nothing was written; retry, or use smaller transactions.")
+	case errors.Is(err, ErrReplicaFull): // drivers look for another server
+		return status.New(status.DatabaseUnavailable, "08N09", "%v. Nothing was written; ask another server, or make room.", err)
 	case errors.Is(err, room.ErrFull):
 		return status.New(status.TransactionLogError, "50N42", "%v. Nothing was written; reads go on, and so do writes when there is room again.", err)
 	case errors.Is(err, context.Canceled):
@@ -49,6 +51,8 @@ func Of(err error) *status.Error {
 
 var (
 	ErrNoAnswer = errors.New("no server answered")
+	// ErrReplicaFull means that this server's replica has fallen behind for lack of room, which others may have.
+	ErrReplicaFull = fmt.Errorf("this server's replica of the database is behind: %w", room.ErrFull)
 	// ErrNotAsked is an errNoAnswer where the question was surely not received.
 	ErrNotAsked = fmt.Errorf("%w: it could not be reached", ErrNoAnswer)
 )

@@ -174,7 +174,7 @@ func (n *Set) openDatabase(ctx context.Context, def catalog.Database, role strin
 		return d, nil
 	}
 	member := consensus.Config{Group: def.ID, Server: n.ID, Log: n.Logs, Dir: n.Path("databases", def.ID, "snapshots"), Machine: store, Network: n.Peers.RaftNetwork(def.ID), Heartbeats: n.Heartbeats, RTT: n.Peers.WorstRTT(), Distance: n.Peers.WorstRTT, Logger: n.Log.With("database", def.Name), Ready: func() { n.announceLead(def.ID) }, Observe: d.observe, Term: d.termOf, Level: n.FormatLevel, LogBytes: n.Config.RaftLogBytes}
-	member.Joining = preloaded
+	member.Joining, member.Frees = preloaded, graphstore.EntryFrees
 	member.AppliedAt = func(ctx context.Context, server string) uint64 { return d.statusAt(ctx, server).Applied }
 	_ = stream.DiscardStaged(dir) // only wasted space; the next start tries again
 	founds := slices.Contains(def.Founders, n.ID)

@@ -123,10 +123,13 @@ func (n *Database) proposeHere(ctx context.Context, g *consensus.Group, payload 
 	if err := checkProposal(state, g.Members(), n.Members.Topology(), payload); err != nil {
 		return 0, err
 	}
+	if err := n.roomFor(payload); err != nil {
+		return 0, g.Refusal(err)
+	}
 	env := replication.Envelope{Kind: replication.KindCatalog, Term: g.Term(), Time: time.Now().UnixNano(), Payload: payload}
 	r, index, err := g.Propose(env.Append(nil)).Wait(ctx)
 	if err != nil {
-		return 0, err
+		return 0, g.Refusal(err)
 	}
 	return index, r.Err
 }

@@ -66,7 +66,7 @@ func (n *Database) Open(ctx context.Context, group *errgroup.Group, work context
 
 // followSystem starts the feed of the system database, on a server that does not vote on it.
 func (n *Database) followSystem(group *errgroup.Group, work context.Context) {
-	r := &stream.Receiver{Machine: n.Catalog, Dir: n.Path("system"), Logger: n.Log, Dial: n.dialSystem, Room: n.Room}
+	r := &stream.Receiver{Machine: n.Catalog, Dir: n.Path("system"), Logger: n.Log, Dial: n.dialSystem} // also on a full disk
 	feed, cancel := context.WithCancel(work)
 	done := make(chan struct{})
 	n.mu.Lock()
@@ -78,7 +78,8 @@ func (n *Database) followSystem(group *errgroup.Group, work context.Context) {
 // openSystemGroup opens the group, and founds it with the voters, if there are any.
 func (n *Database) openSystemGroup(voters []string) error {
 	elected := func() { n.RecordElection(local.SystemGroup, n.Group()) }
-	g, err := consensus.Open(consensus.Config{Ready: elected, Group: local.SystemGroup, Server: n.ID, Log: n.Logs, Dir: n.Path("system", "snapshots"), Machine: n.Catalog, Network: n.Peers.RaftNetwork(local.SystemGroup), Heartbeats: n.Heartbeats, RTT: n.Peers.WorstRTT(), Distance: n.Peers.WorstRTT, Logger: n.Log})
+	g, err := consensus.Open(consensus.Config{Ready: elected, Group: local.SystemGroup, Server: n.ID, Log: n.Logs, Dir: n.Path("system", "snapshots"), Machine: n.Catalog, Network: n.Peers.RaftNetwork(local.SystemGroup), Heartbeats: n.Heartbeats, RTT: n.Peers.WorstRTT(), Distance: n.Peers.WorstRTT, Logger: n.Log,
+		LogBytes: logBytes, Frees: func([]byte) bool { return true }}) // see roomFor
 	if err != nil {
 		return err
 	}
