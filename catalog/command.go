@@ -55,6 +55,8 @@ type Command struct {
 	// RaiseLevel raises the cluster's format level. Every other field added after level 1, here or in a type used here,
 	// is omitted when zero and tagged with the level it needs; see State.Permits.
 	RaiseLevel replication.FormatLevel `json:"raiseLevel,omitempty"`
+	// Clone gives a copy of a cluster an id of its own; see State.ClusterAs.
+	Clone string `json:"clone,omitzero" level:"3"`
 
 	// --- the line ---
 
@@ -203,6 +205,8 @@ func (s *State) after(c *Command, now int64, index uint64) (*State, error) {
 			return s, err
 		}
 		n.FormatLevel = max(s.FormatLevel, c.RaiseLevel)
+	case c.Clone != "":
+		n.Cluster, n.CloneName = s.ClusterAs(c.Clone), c.Clone
 	case c.Found != nil:
 		if s.Cluster == "" {
 			n.Cluster, n.Default = c.Found.Cluster, c.Found.Default

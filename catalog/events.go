@@ -14,6 +14,7 @@ const (
 	EventServerDown    = "server-down"
 	EventServerUp      = "server-up"
 	EventMove          = "move"
+	EventRestored      = "restored-folder"
 	EventRepairBlocked = "repair-blocked"
 )
 

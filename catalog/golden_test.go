@@ -76,6 +76,7 @@ func TestGoldenCommands(t *testing.T) {
 		}
 		all = append(all, golden.Bytes{Name: name, Data: c.Encode()})
 	}
+	used["Clone"] = true // of level 3: clone.golden pins it, so that the file of level 2 stays as released
 	for i := range reflect.TypeFor[Command]().NumField() {
 		if f := reflect.TypeFor[Command]().Field(i); !used[f.Name] {
 			t.Errorf("no pinned command sets %s: add one to goldenCommands", f.Name)

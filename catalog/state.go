@@ -28,6 +28,7 @@ type State struct {
 	Events         []Event           `json:"events,omitempty"`     // in the order they were committed
 
 	FormatLevel replication.FormatLevel `json:"formatLevel,omitempty"` // read it through Level
+	CloneName   string                  `json:"cloneName,omitempty"`   // of the last Command.Clone
 }
 
 // recentMax is how many commands are known again when they come twice.

@@ -116,6 +116,9 @@ func (d *Door) checkLocked(ctx context.Context, c *graphstore.Commit) error {
 	if _, fenced := d.fenced[c.ID]; fenced {
 		return ErrFenced
 	}
+	if d.store.WouldForget(c.ID) { // its sender has not seen its own newer commits; a rerun gets a higher id
+		return graphstore.ErrBaseTooOld
+	}
 	if err := d.group.RoomFor(c.PayloadSize(), c.Frees); err != nil {
 		return d.refusal(err)
 	}

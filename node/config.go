@@ -72,6 +72,9 @@ type Config struct {
 	// minutes, below 0 never.
 	SelfHealingGracePeriod time.Duration
 
+	// CloneName starts copies of a cluster's data folders as a new cluster. It stays the same on all its servers.
+	CloneName string
+
 	// MaxFormatLevel keeps the cluster from rising above a format level, so that an upgrade can still be rolled back;
 	// 0 means no limit.
 	MaxFormatLevel int

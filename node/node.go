@@ -23,6 +23,7 @@ import (
 	"graticule/node/internal/admin"
 	"graticule/node/internal/auth"
 	"graticule/node/internal/clusterkey"
+	"graticule/node/internal/commitid"
 	"graticule/node/internal/controller"
 	"graticule/node/internal/diagnostics"
 	"graticule/node/internal/httpapi"
@@ -128,11 +129,14 @@ func (n *Node) Run(ctx context.Context) error {
 		{"listen for metrics", func() (func(), error) { return n.openMetrics(group) }},                            // they tell of the start, too
 		{"resolve the advertised address", func() (func(), error) { return nil, n.awaitOwnName(gctx) }},           // gossip announces it
 		{"open the QUIC endpoint", func() (func(), error) { return n.openNetwork(group, work) }},                  // everything between servers rides on it
+		{"read the generations", n.openGenerations},                                                               // before the log is written
 		{"open the log store", n.openLogs},                                                                        // before any group
 		{"clear the temporary files", n.openDisk},                                                                 // the log store is open: they are no other server's
 		{"open the catalog", n.openCatalog},                                                                       // what is known of the cluster
+		{"forget the original of a copy", n.forgetOriginal},                                                       // before gossip dials it
 		{"join the gossip", func() (func(), error) { return n.openGossip(group, work) }},                          // finds the others
 		{"answer the other servers", n.answerServers},                                                             // who know of this one by the gossip, and ask for all of the above
+		{"exchange generations", func() (func(), error) { return n.startGenerations(group, work) }},               // before any group votes
 		{"start the controller", func() (func(), error) { return n.startController(group, work) }},                // it bootstraps the catalog
 		{"join or found the system database", func() (func(), error) { return n.system.Open(gctx, group, work) }}, // needs the others
 		{"settle the cluster keys", func() (func(), error) { return nil, n.settleKeys(gctx) }},                    // asks the cluster it has joined
@@ -188,30 +192,30 @@ func (n *Node) takeData() (func(), error) {
 		return nil, fmt.Errorf("%w; write this server's id into %s, as SHOW SERVERS YIELD serverId gives it at another one", err, file)
 	}
 	n.local.ID = id
-	return nil, n.countStart()
+	n.countStart()
+	return nil, nil
 }
 
-// startBits is how many commits one start of a server may number.
-const startBits = 40
-
-// countStart counts the starts of this server, so that the ids of its commits
-// never repeat: an id is the number of the start, then that of the commit.
-func (n *Node) countStart() error {
+// countStart counts the starts of this server, which keeps the ids of its commits rising. They are unique without the
+// count, so a file that cannot be read or written does not stop the start.
+func (n *Node) countStart() {
 	file := n.local.Path("starts")
-	text, err := local.ReadDurable(file)
-	if errors.Is(err, os.ErrNotExist) {
-		text, err = "0", nil
-	}
 	var starts uint64
+	text, err := local.ReadDurable(file)
 	if err == nil {
-		starts, err = strconv.ParseUint(text, 10, 64-startBits)
+		starts, err = strconv.ParseUint(text, 10, commitid.StartBits-1)
 	}
 	if err != nil {
-		return fmt.Errorf("read the number of starts: %w; write one into %s that is surely higher than it was, as 1000000", err, file)
+		starts = 0
 	}
 	starts++
-	n.replicas.CommitSequence.Store(starts << startBits)
-	return local.WriteDurably(file, strconv.FormatUint(starts, 10))
+	n.replicas.CommitSequence.Start(starts)
+	if errors.Is(err, os.ErrNotExist) {
+		err = nil
+	}
+	if err = errors.Join(err, local.WriteDurably(file, strconv.FormatUint(starts, 10))); err != nil {
+		n.local.Log.Warn("the count of starts is not kept", "error", err)
+	}
 }
 
 func (n *Node) openNetwork(group *errgroup.Group, work context.Context) (func(), error) {
@@ -224,6 +228,7 @@ func (n *Node) openNetwork(group *errgroup.Group, work context.Context) (func(),
 		return nil, err
 	}
 	cfg := transport.Config{Server: n.local.ID, Listen: n.cfg.Cluster.Listen, Identity: identity, Logger: n.local.Log}
+	cfg.Realm = n.cfg.CloneName
 	cfg.Limits.StreamWindow = int(windowShare * float64(availableMemory()))
 	if len(n.cfg.Emulate) > 0 {
 		cfg.Latency = emulated(n.cfg.Emulate)
@@ -247,7 +252,7 @@ func (n *Node) answerServers() (func(), error) {
 
 func (n *Node) openLogs() (func(), error) {
 	var err error
-	if n.local.Logs, err = consensus.OpenLogDB(consensus.LogConfig{Dir: n.local.Path("raft"), Room: n.local.Room, Wrote: func(took time.Duration) { n.local.Metrics.Syncs.Observe(took.Seconds()) }, Logger: n.local.Log}); errors.Is(err, syscall.EAGAIN) {
+	if n.local.Logs, err = consensus.OpenLogDB(consensus.LogConfig{Dir: n.local.Path("raft"), Room: n.local.Room, Wrote: n.wroteLog, Logger: n.local.Log}); errors.Is(err, syscall.EAGAIN) {
 		return nil, fmt.Errorf("another server runs on the data folder %s; give each one its own: %w", n.cfg.DataDir, err)
 	} else if err != nil {
 		return nil, err
@@ -273,7 +278,7 @@ func (n *Node) openGossip(group *errgroup.Group, work context.Context) (func(), 
 	state, _ := n.local.Catalog.State()
 	n.local.Members, err = region.New(region.Config{
 		Self: region.Member{ID: n.local.ID, Name: n.local.Name(), Region: n.cfg.Region, Zone: n.cfg.Zone, Cluster: n.cfg.Cluster.Advertised, Bolt: n.cfg.Bolt.Advertised,
-			HTTP: n.cfg.HTTP.Advertised, Tags: n.cfg.Tags, Version: local.Version, Mode: n.cfg.systemMode(), Formed: local.Short(state.Cluster),
+			HTTP: n.cfg.HTTP.Advertised, Tags: n.cfg.Tags, Version: local.Version, Mode: n.cfg.systemMode(), Formed: local.Short(state.ClusterAs(n.cfg.CloneName)),
 			FormatLevel: int(system.OfferedLevel(n.cfg.MaxFormatLevel, state))},
 		Network: n.local.Network, Seeds: n.cfg.Seeds, Snapshot: n.local.Path("gossip"), Logger: n.local.Log,
 	})
@@ -281,6 +286,7 @@ func (n *Node) openGossip(group *errgroup.Group, work context.Context) (func(), 
 		return nil, err
 	}
 	group.Go(func() error { return n.local.Members.Run(work) })
+	group.Go(func() error { n.renameClone(work); return nil })
 	return func() {
 		_ = n.local.Members.Leave()
 		n.local.Members.Close()

@@ -23,7 +23,7 @@ func (n *Node) peerStreams() map[transport.Kind]peerStream {
 	return map[transport.Kind]peerStream{
 		transport.Admin:  {admitPerOperation, n.peers.ServeCall},
 		transport.Commit: {n.admitMembers, n.replicas.ServeCommit},
-		transport.Feed:   {n.admitFeed, n.untilDropped(n.replicas.ServeFeed)},
+		transport.Feed:   {n.admitFeed, n.untilDropped(n.whilePlaced(n.replicas.ServeFeed))},
 		transport.Query:  {n.admitMembers, n.untilDropped(n.sessions.ServeRouted)},
 		transport.Raft:   {n.admitRaft, n.replicas.ServeRaft},
 	}
@@ -57,7 +57,10 @@ func (n *Node) admitFeed(ctx context.Context, server string, group []byte) error
 	if string(group) == local.SystemGroup {
 		return n.local.Gate.Admit(ctx, server, peerauth.Joiners)
 	}
-	return n.local.Gate.Admit(ctx, server, peerauth.Members)
+	if err := n.local.Gate.Admit(ctx, server, peerauth.Members); err != nil {
+		return err
+	}
+	return n.admitSubscriber(ctx, server, string(group))
 }
 
 // admitRaft admits members, with two exceptions that Raft needs to make progress. A server in a group's configuration
@@ -104,6 +107,7 @@ func (n *Node) peerOperations() peer.Operations {
 	n.replicas.Register(ops)
 	n.sessions.Analytics.Register(ops)
 	ops.Handle("built-in-key", peerauth.Joiners, n.opAcceptsBuiltInKey)
+	ops.Handle(generationOp, peerauth.Members, n.opGeneration)
 	ops.Handle("run", peerauth.Members, n.sessions.RunFor)
 	ops.Handle("trace", peerauth.Members, n.http.OpTrace)
 	ops.Handle(consoleapi.Operation, peerauth.Members, n.http.ConsoleAPI.Inspect)

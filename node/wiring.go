@@ -38,6 +38,7 @@ func (n *Node) wire() {
 			AllowedDatabases:    cfg.AllowedDatabases,
 			AutoEnable:          cfg.AutoEnable,
 			BoltAdvertised:      cfg.Bolt.Advertised,
+			CloneName:           cfg.CloneName,
 			ClusterAdvertised:   cfg.Cluster.Advertised,
 			DeniedDatabases:     cfg.DeniedDatabases,
 			FoundingPrimaries:   cfg.FoundingPrimaries,
@@ -51,6 +52,7 @@ func (n *Node) wire() {
 			Tags:                cfg.Tags,
 			Zone:                cfg.Zone,
 		},
+		MaxLag: func() time.Duration { return n.now().Routing.LagLimit() },
 	}
 	n.replicas.Deps = replica.Deps{
 		Resources:   &n.local,

@@ -62,7 +62,7 @@ func (e *Endpoint) welcome(conn *quic.Conn) {
 		return
 	}
 	l := &link{conn: conn, server: server, accepted: true,
-		dedicated: conn.ConnectionState().TLS.NegotiatedProtocol == protoDedicated}
+		dedicated: isDedicated(conn.ConnectionState().TLS.NegotiatedProtocol)}
 	addr := conn.RemoteAddr().String()
 	if !e.pool.add(l, addr, e.cfg.Limits.ConnsPerPeer) {
 		_ = conn.CloseWithError(codeTooMany, "too many connections")

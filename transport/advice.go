@@ -19,7 +19,7 @@ func advice(err error) string {
 	if t, ok := errors.AsType[*quic.TransportError](err); ok && t.ErrorCode.IsCryptoError() {
 		switch {
 		case t.ErrorCode == alertNoProtocol:
-			return "run versions of Graticule that understand each other"
+			return "run versions of Graticule that understand each other, with the same dbms.cluster.clone_name"
 		case t.Remote:
 			return "read in the log of the server at that address why it refuses this server's certificate: most often server.cluster.secret differs, the certificate has ended, or a clock is wrong"
 		case t.ErrorCode == alertNoCertificate:

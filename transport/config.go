@@ -13,6 +13,7 @@ type Config struct {
 	Server   string   // this server's id (a UUID)
 	Listen   string   // UDP host:port; port 0 picks one
 	Identity Identity // from NewIdentity or LoadIdentity
+	Realm    string   // endpoints connect only to those with the same one; it keeps a clone from its original
 	Latency  *Latency // round trips added on purpose; nil adds none and costs nothing
 	Limits   Limits
 	Logger   *slog.Logger // default: discard

@@ -207,7 +207,7 @@ func (e *Endpoint) dial(ctx context.Context, addr, want string, dedicated bool) 
 	if dedicated {
 		proto = protoDedicated
 	}
-	conn, err := e.reach(ctx, all, e.identity.Load().dialerConfig(want, proto))
+	conn, err := e.reach(ctx, all, e.inRealm(e.identity.Load().dialerConfig(want, proto)))
 	if err != nil {
 		return nil, e.dialError(ctx, addr, err)
 	}

@@ -80,7 +80,8 @@ func Listen(cfg Config) (*Endpoint, error) {
 	}
 	e.Renew(cfg.Identity)
 	current := &tls.Config{GetConfigForClient: func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
-		return e.identity.Load().listenerConfig(hello)
+		c, err := e.identity.Load().listenerConfig(hello)
+		return e.inRealm(c), err
 	}}
 	e.listener, err = e.transport.Listen(current, e.quicConfig())
 	if err != nil {

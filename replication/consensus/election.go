@@ -37,6 +37,7 @@ type elector struct {
 	heartbeats *Heartbeats // nil where each group sends its own
 	group      string
 	self       string
+	abstain    func(server string) bool  // see Config.Abstain
 	rtt        atomic.Int64              // the longest round trip between members
 	lease      time.Duration             // how long raft lets a leader go on without an answer
 	raft       atomic.Pointer[raft.Raft] // nil until raft runs
@@ -58,6 +59,7 @@ type messenger interface {
 func newElector(m messenger, cfg Config) *elector {
 	e := &elector{messenger: m, heartbeats: cfg.Heartbeats, group: cfg.Group, self: cfg.Server, lease: leaseOf(cfg.RTT), done: make(chan struct{})}
 	e.rtt.Store(int64(cfg.RTT))
+	e.abstain = cfg.Abstain
 	return e
 }
 
@@ -69,6 +71,9 @@ func (*elector) SetHeartbeatHandler(func(raft.RPC)) {}
 
 // RequestPreVote asks a member for a pre-vote.
 func (e *elector) RequestPreVote(id raft.ServerID, target raft.ServerAddress, q *raft.RequestPreVoteRequest, answer *raft.RequestPreVoteResponse) error {
+	if e.abstains(string(id)) {
+		return errAbstains
+	}
 	e.mu.Lock()
 	e.mine = *q
 	e.mu.Unlock()
@@ -81,6 +86,9 @@ func (e *elector) stop() { close(e.done) }
 // admit returns true once a message may be handed to raft, at once unless it is a
 // pre-vote that cannot be answered for good yet, and false after stop.
 func (e *elector) admit(m raft.RPC) bool {
+	if e.refusesVote(m) {
+		return false
+	}
 	q, ok := m.Command.(*raft.RequestPreVoteRequest)
 	if !ok {
 		return true

@@ -54,6 +54,10 @@ type Config struct {
 	// member that was fed before is not sent those entries again. It may be nil.
 	AppliedAt func(ctx context.Context, server string) uint64
 
+	// Abstain reports whether this member may have forgotten entries, and must therefore neither vote for a server nor
+	// ask it for a vote. It may block for a round trip; nil means never.
+	Abstain func(server string) bool
+
 	// Joining marks a new member whose state was loaded beforehand. Like an empty one it reports Copying until it votes.
 	Joining bool
 
@@ -104,6 +108,7 @@ type Group struct {
 	fsm       *fsm
 	followers followers
 	early     early
+	standing  standing
 	ready     atomic.Uint64 // the term in which this leader's barrier was applied
 	floor     atomic.Uint64 // the index applied then
 	stop      chan struct{}
@@ -190,7 +195,11 @@ func Open(cfg Config) (_ *Group, err error) {
 		}
 		return g.elector.admit(m)
 	}
-	g.wire.amend, g.wire.follows = g.goBack, g.follows
+	g.wire.amend = func(m raft.RPC, answer raft.RPCResponse) {
+		g.standing.sawAnswer(g.elector.raft.Load(), m, answer)
+		g.goBack(m, answer)
+	}
+	g.wire.follows = g.follows
 	g.snapshots = known
 	member, err := raft.NewRaft(rc, g.fsm, observedLog{log, g}, log, known, guardedTransport{g.elector, log, &g.followers})
 	if err != nil {

@@ -62,6 +62,8 @@ var places = []place{
 	{"node/internal/readiness", 6, 0},
 	{"node/internal/seedsource", 6, 0},
 	{"node/internal/consistency", 6, 0},
+	{"node/internal/commitid", 6, 0},
+	{"node/internal/generation", 6, 0},
 	{"node/internal/contention", 6, 0},
 	{"node/internal/lifecycle", 6, 0},
 	{"node/internal/peererr", 6, 1},

@@ -92,15 +92,18 @@ type clusterCopy struct {
 	applied  uint64
 	copying  replication.CopyProgress
 	indexing bool // indexes that it came with do not answer yet
+	stalled  bool // it does not apply what it knows to be committed
 }
 
 // loaded reports whether the copy serves reads.
-func (c clusterCopy) loaded() bool { return c.applied > 0 && !c.copying.Active && !c.indexing }
+func (c clusterCopy) loaded() bool {
+	return c.applied > 0 && !c.copying.Active && !c.indexing && !c.stalled
+}
 
 // clusterCopy finds this server's copy of a database by its name or an alias.
 func (n *Server) clusterCopy(name string) (clusterCopy, bool) {
 	if strings.EqualFold(name, "system") {
-		return clusterCopy{group: n.System.Group(), applied: n.Catalog.Applied().Index}, true
+		return clusterCopy{group: n.System.Group(), applied: n.Catalog.Applied().Index, stalled: n.System.Stalled()}, true
 	}
 	state, _ := n.Catalog.State()
 	def := state.Find(name)
@@ -111,7 +114,7 @@ func (n *Server) clusterCopy(name string) (clusterCopy, bool) {
 	if d == nil {
 		return clusterCopy{}, false
 	}
-	return clusterCopy{d.Group, d.Store.Applied().Index, d.Copying(), !d.Store.IndexesLoaded()}, true
+	return clusterCopy{d.Group, d.Store.Applied().Index, d.Copying(), !d.Store.IndexesLoaded(), d.Stalled()}, true
 }
 
 // describeCopy gives the status of a copy; Neo4j has two names for its health.

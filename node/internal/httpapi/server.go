@@ -52,6 +52,7 @@ type Auth interface {
 
 // System is the part of system.Database that this package calls.
 type System interface {
+	Stalled() bool
 	CatchUp(ctx context.Context)
 	Change(ctx context.Context, c catalog.Command) error
 	Group() *consensus.Group

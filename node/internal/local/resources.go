@@ -7,6 +7,7 @@ import (
 
 	"graticule/catalog"
 	"graticule/internal/room"
+	"graticule/node/internal/generation"
 	"graticule/node/internal/observe"
 	"graticule/node/internal/peerauth"
 	"graticule/region"
@@ -32,6 +33,7 @@ type Resources struct {
 	Logs           *consensus.LogDB
 	Heartbeats     *consensus.Heartbeats
 	Catalog        *catalog.Machine
+	Generations    *generation.Tracker
 	Ready          atomic.Bool
 	Dropped        atomic.Bool // a peer said so: a server dropped while it was down receives no more of the catalog
 	Gate           peerauth.Gate

@@ -20,12 +20,9 @@ const (
 	behindNamed = 8
 )
 
-// allBehind stands for every database in region.Member.Behind.
-const allBehind = "*"
-
 // behind tells whether drivers should rather read from another copy.
 func (d *Replica) behind() bool {
-	if d.halt.on() || !d.loaded() {
+	if d.halt.on() || !d.loaded() || d.Stalled() {
 		return true
 	}
 	if d.Feed == nil {
@@ -35,7 +32,20 @@ func (d *Replica) behind() bool {
 	if !lag.Heard {
 		lag.Silence = time.Since(d.since)
 	}
-	return max(lag.Behind, lag.Silence) > d.n.Dynamic().MaxLag
+	if c := d.source.Load(); c != nil && c.Open() && d.n.IsBehind(c.Server, d.Def.ID) { // and no other suits better
+		return true
+	}
+	return lag.Silence > d.n.Dynamic().MaxLag
+}
+
+// Stalled reports whether this replica has known of a commit for longer than the lag limit without applying it. One
+// that is merely cut off is not: it serves what it has.
+func (d *Replica) Stalled() bool {
+	if d.Feed != nil {
+		return d.Feed.Lag().Behind > d.n.Dynamic().MaxLag
+	}
+	_, behind := d.Group.Lag()
+	return behind > d.n.Dynamic().MaxLag
 }
 
 // Lagging reports whether clients should be routed to another replica.
@@ -46,16 +56,17 @@ func (d *Replica) Lagging() bool { return d.behind() }
 func (n *Set) tellBehind(ctx context.Context) {
 	var told []string
 	for local.Sleep(ctx, behindLook) {
-		n.mu.Lock()
 		var names []string
-		for id, d := range n.databases {
+		for _, d := range n.All() {
 			if d.behind() {
-				names = append(names, local.Short(id))
+				names = append(names, local.Short(d.Def.ID))
 			}
 		}
-		n.mu.Unlock()
 		if len(names) > behindNamed {
-			names = []string{allBehind}
+			names = []string{local.AllBehind}
+		}
+		if n.System.Stalled() {
+			names = append(names, local.SystemGroup)
 		}
 		slices.Sort(names)
 		if slices.Equal(names, told) {
@@ -71,7 +82,7 @@ func (n *Set) tellBehind(ctx context.Context) {
 
 // IsBehind tells whether a server has said so of its copy of a database.
 func IsBehind(m region.Member, database string) bool {
-	return slices.Contains(m.Behind, local.Short(database)) || slices.Contains(m.Behind, allBehind)
+	return local.SaysBehind(m, database)
 }
 
 // HaltSecondary begins or ends the halt of a secondary here, and gives its state.
@@ -96,7 +107,7 @@ func (n *Set) HaltSecondary(name string, on bool) ([][]graph.Value, error) {
 type halt struct {
 	mu   sync.Mutex
 	over chan struct{} // closes when it goes on; nil when it does
-	feed *feedConn     // the last one
+	feed *local.Feed   // the last one
 }
 
 func (h *halt) on() bool {
@@ -138,7 +149,7 @@ func (h *halt) pass(ctx context.Context) error {
 }
 
 // fed notes the feed that a halt ends.
-func (h *halt) fed(c *feedConn) {
+func (h *halt) fed(c *local.Feed) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.feed = c; h.over != nil {

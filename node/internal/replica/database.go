@@ -49,8 +49,9 @@ type Replica struct {
 	stop  context.CancelFunc
 	wg    sync.WaitGroup
 
-	upstream  atomic.Pointer[feedConn] // the latest feed from a primary
-	preloaded atomic.Bool              // see preload
+	source    atomic.Pointer[local.Feed] // the latest feed
+	upstream  atomic.Pointer[local.Feed] // the latest feed from a primary
+	preloaded atomic.Bool                // see preload
 
 	origin    [16]byte           // of this server's commits: its id
 	Retries   contention.Retries // explicit transactions that failed with one
@@ -175,6 +176,7 @@ func (n *Set) openDatabase(ctx context.Context, def catalog.Database, role strin
 	}
 	member := consensus.Config{Group: def.ID, Server: n.ID, Log: n.Logs, Dir: n.Path("databases", def.ID, "snapshots"), Machine: store, Network: n.Peers.RaftNetwork(def.ID), Heartbeats: n.Heartbeats, RTT: n.Peers.WorstRTT(), Distance: n.Peers.WorstRTT, Logger: n.Log.With("database", def.Name), Ready: func() { n.announceLead(def.ID) }, Observe: d.observe, Term: d.termOf, Level: n.FormatLevel, LogBytes: n.Config.RaftLogBytes}
 	member.Joining, member.Frees = preloaded, graphstore.EntryFrees
+	member.Abstain = func(server string) bool { return n.Generations.MustAbstain(ctx, def.ID, server) }
 	member.AppliedAt = func(ctx context.Context, server string) uint64 { return d.statusAt(ctx, server).Applied }
 	_ = stream.DiscardStaged(dir) // only wasted space; the next start tries again
 	founds := slices.Contains(def.Founders, n.ID)
@@ -339,10 +341,12 @@ func (d *Replica) leaseHere(ctx context.Context, size []byte) (graphstore.Lease,
 // this copy has applied it.
 func (d *Replica) CommitTx(ctx context.Context, c *graphstore.Commit) (applied commit.Applied, err error) {
 	defer d.n.Metrics.Committing(ctx, d.Def.Name)(&err)
-	c.ID = graphstore.CommitID{Origin: d.origin, Sequence: d.n.CommitSequence.Add(1)}
+	c.ID = graphstore.CommitID{Origin: d.origin, Sequence: d.n.CommitSequence.Next(d.Store.LastSequence(d.origin))}
 	for began := time.Now(); ; d.forgetLeader() {
 		applied, err = d.commitOnce(ctx, c)
 		switch {
+		case err == nil && applied.Duplicate && c.Token == "": // only the id matched, and that proves nothing
+			return applied, fmt.Errorf("%w: its id was used before", commit.ErrOutcomeUnknown)
 		case err == nil:
 			return applied, d.AwaitOwn(ctx, applied.Position.Index)
 		case errors.Is(err, commit.ErrOutcomeUnknown):

@@ -12,6 +12,7 @@ import (
 
 	"graticule/catalog"
 	"graticule/node/internal/failure"
+	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
 	"graticule/replication"
 	"graticule/replication/consensus"
@@ -32,8 +33,12 @@ type feedSource struct {
 	near    bool // in the secondary's region
 	rtt     time.Duration
 	touches bool // it knows a leader, so it hears of new commits
+	behind  bool // it says that it does not keep up
 	relay   bool // it is a secondary
 }
+
+// suits reports whether the source receives and applies new commits.
+func (s feedSource) suits() bool { return s.touches && !s.behind }
 
 // orderSources puts the primary to be fed by first. The nearest one of those that
 // hear from the leader shows a commit as soon as the leader itself could, since
@@ -41,8 +46,11 @@ type feedSource struct {
 func orderSources(all []feedSource) {
 	rank := func(s feedSource) int {
 		r := 0
-		if !s.touches {
+		if s.behind {
 			r += 2
+		}
+		if !s.touches {
+			r += 4
 		}
 		if !s.near {
 			r++
@@ -68,7 +76,7 @@ func (d *Replica) feedSources(ctx context.Context, def *catalog.Database) []feed
 		if !ok {
 			continue
 		}
-		s := feedSource{id: v, near: m.Region == d.n.Config.Region}
+		s := feedSource{id: v, near: m.Region == d.n.Config.Region, behind: IsBehind(m, def.ID)}
 		s.rtt, _ = t.RTT(d.n.ID, v)
 		asked.Go(func() {
 			ctx, cancel := context.WithTimeout(ctx, leadsTimeout+2*s.rtt)
@@ -122,7 +130,8 @@ func (d *Replica) dialFeed(ctx context.Context) (net.Conn, error) {
 		}
 		d.from = source.id
 		d.n.Log.Log(ctx, level, "fed by", "database", d.Def.Name, "server", m.Name, "region", m.Region, "choice", i+1)
-		watched := &feedConn{Conn: c, done: make(chan struct{})}
+		watched := local.NewFeed(c, source.id)
+		d.source.Store(watched)
 		d.halt.fed(watched)
 		if !source.relay {
 			d.upstream.Store(watched)
@@ -138,27 +147,14 @@ func (d *Replica) dialFeed(ctx context.Context) (net.Conn, error) {
 // interrupted store copy would start over.
 func preferLastSource(sources []feedSource, file string) {
 	last, _ := os.ReadFile(file)
-	if i := slices.IndexFunc(sources, func(s feedSource) bool { return s.id == string(last) && s.touches }); i > 0 {
+	if i := slices.IndexFunc(sources, func(s feedSource) bool { return s.id == string(last) && s.suits() }); i > 0 {
 		sources[0], sources[i] = sources[i], sources[0]
 	}
 }
 
-// feedConn is a feed that tells when it was closed.
-type feedConn struct {
-	net.Conn
-	once sync.Once
-	done chan struct{}
-}
-
-// Close implements net.Conn.
-func (c *feedConn) Close() error {
-	c.once.Do(func() { close(c.done) })
-	return c.Conn.Close()
-}
-
 // checkHistory asks the leader whether it has what this copy had when its feed began. If
 // the others have gone on without it, the copy begins anew: see consensus.ErrOverruled.
-func (d *Replica) checkHistory(ctx context.Context, def *catalog.Database, at replication.Position, c *feedConn) {
+func (d *Replica) checkHistory(ctx context.Context, def *catalog.Database, at replication.Position, c *local.Feed) {
 	body, err := json.Marshal(at)
 	for at.Index > 0 && err == nil {
 		var overruled bool
@@ -169,7 +165,7 @@ func (d *Replica) checkHistory(ctx context.Context, def *catalog.Database, at re
 			return
 		}
 		select {
-		case <-c.done:
+		case <-c.Done():
 			return
 		case <-time.After(feedReview):
 		}
@@ -178,27 +174,28 @@ func (d *Replica) checkHistory(ctx context.Context, def *catalog.Database, at re
 
 // reviewFeed ends a feed once another primary suits better; the next one comes
 // from that, and goes on where this one ended. Nobody is asked while the feed
-// comes from the own region: such a source ends it when it does not suit.
-func (d *Replica) reviewFeed(ctx context.Context, def *catalog.Database, source string, c *feedConn) {
+// comes from the own region and keeps up: such a source ends it when it is cut off.
+func (d *Replica) reviewFeed(ctx context.Context, def *catalog.Database, source string, c *local.Feed) {
 	tick := time.NewTicker(feedReview)
 	defer tick.Stop()
 	for {
 		select {
-		case <-c.done:
+		case <-c.Done():
 			return
 		case <-ctx.Done():
 			return
 		case <-tick.C:
 		}
 		m, ok := d.n.Members.Topology().Member(source)
-		if ok && m.Region == d.n.Config.Region || d.Copying().Active {
+		if (ok && m.Region == d.n.Config.Region || d.Copying().Active) && !IsBehind(m, def.ID) {
 			continue
 		}
+		def = d.Placement()
 		if relay, _ := d.findRelay(ctx); relay != "" && relay < d.n.ID {
 			c.Close()
 			return
 		}
-		if all := d.feedSources(ctx, def); len(all) > 0 && all[0].id != source && all[0].touches {
+		if all := d.feedSources(ctx, def); len(all) > 0 && all[0].id != source && all[0].suits() {
 			c.Close()
 			return
 		}

@@ -32,14 +32,8 @@ const (
 )
 
 func (d *Replica) relayState() relayState {
-	direct := false
-	if c := d.upstream.Load(); c != nil {
-		select {
-		case <-c.done:
-		default:
-			direct = true
-		}
-	}
+	c := d.upstream.Load()
+	direct := c != nil && c.Open()
 	switch {
 	case direct && d.Copying().Active && d.n.Room.Err() == nil:
 		return relayLoading
@@ -100,7 +94,7 @@ func (d *Replica) neighbours(def *catalog.Database) (ids []string) {
 
 // withRelay puts a relay before the ordered primaries, unless one of those in this region can feed.
 func (d *Replica) withRelay(ctx context.Context, primaries []feedSource) []feedSource {
-	if len(primaries) > 0 && primaries[0].near && primaries[0].touches {
+	if len(primaries) > 0 && primaries[0].near && primaries[0].suits() {
 		return primaries
 	}
 	for {

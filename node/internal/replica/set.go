@@ -4,10 +4,10 @@ import (
 	"context"
 	"net/netip"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"graticule/graphstore"
+	"graticule/node/internal/commitid"
 	"graticule/node/internal/lifecycle"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
@@ -19,7 +19,7 @@ import (
 type Set struct {
 	Deps
 
-	CommitSequence atomic.Uint64 // sequence of the last commit id
+	CommitSequence commitid.Sequence
 	Feeds          Feeds
 	roomed         chan struct{} // signals that room was lost or found
 	stopped        sync.Map      // why replicas stopped applying their log, by database id: error
@@ -60,6 +60,7 @@ type Peers interface {
 type System interface {
 	LeaderCandidates() []string
 	Group() *consensus.Group
+	Stalled() bool
 }
 
 // Config holds the settings that are fixed at startup; node.Config documents them.

@@ -9,6 +9,7 @@ import (
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
 	"graticule/replication/consensus"
+	"graticule/replication/stream"
 )
 
 // Database is this server's replica of the system database.
@@ -17,6 +18,7 @@ type Database struct {
 
 	stopSystemFeed func()                          // ends the feed of the system database, on a server that is no member of its group
 	system         atomic.Pointer[consensus.Group] // nil on a secondary of the system database
+	feed           atomic.Pointer[stream.Receiver] // nil on a server that has always voted
 
 	mu      sync.Mutex
 	pledged Pledge // before there is a cluster
@@ -27,6 +29,7 @@ type Deps struct {
 	*local.Resources
 	Peers  Peers
 	Config Config
+	MaxLag func() time.Duration
 }
 
 // Peers is the part of peer.RPC that this package calls.
@@ -42,6 +45,7 @@ type Config struct {
 	AllowedDatabases    []string
 	AutoEnable          bool
 	BoltAdvertised      string
+	CloneName           string
 	ClusterAdvertised   string
 	DeniedDatabases     []string
 	FoundingPrimaries   int

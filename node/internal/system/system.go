@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"slices"
 	"time"
@@ -15,12 +14,10 @@ import (
 	"graticule/catalog"
 	"graticule/node/internal/failure"
 	"graticule/node/internal/local"
-	"graticule/node/internal/peer"
 	"graticule/region"
 	"graticule/replication"
 	"graticule/replication/consensus"
 	"graticule/replication/stream"
-	"graticule/transport"
 )
 
 // Membership is what a server remembers of its part in the system database.
@@ -67,6 +64,7 @@ func (n *Database) Open(ctx context.Context, group *errgroup.Group, work context
 // followSystem starts the feed of the system database, on a server that does not vote on it.
 func (n *Database) followSystem(group *errgroup.Group, work context.Context) {
 	r := &stream.Receiver{Machine: n.Catalog, Dir: n.Path("system"), Logger: n.Log, Dial: n.dialSystem} // also on a full disk
+	n.feed.Store(r)
 	feed, cancel := context.WithCancel(work)
 	done := make(chan struct{})
 	n.mu.Lock()
@@ -78,7 +76,10 @@ func (n *Database) followSystem(group *errgroup.Group, work context.Context) {
 // openSystemGroup opens the group, and founds it with the voters, if there are any.
 func (n *Database) openSystemGroup(voters []string) error {
 	elected := func() { n.RecordElection(local.SystemGroup, n.Group()) }
-	g, err := consensus.Open(consensus.Config{Ready: elected, Group: local.SystemGroup, Server: n.ID, Log: n.Logs, Dir: n.Path("system", "snapshots"), Machine: n.Catalog, Network: n.Peers.RaftNetwork(local.SystemGroup), Heartbeats: n.Heartbeats, RTT: n.Peers.WorstRTT(), Distance: n.Peers.WorstRTT, Logger: n.Log,
+	abstain := func(server string) bool {
+		return n.Generations.MustAbstain(context.Background(), local.SystemGroup, server)
+	}
+	g, err := consensus.Open(consensus.Config{Ready: elected, Abstain: abstain, Group: local.SystemGroup, Server: n.ID, Log: n.Logs, Dir: n.Path("system", "snapshots"), Machine: n.Catalog, Network: n.Peers.RaftNetwork(local.SystemGroup), Heartbeats: n.Heartbeats, RTT: n.Peers.WorstRTT(), Distance: n.Peers.WorstRTT, Logger: n.Log,
 		LogBytes: logBytes, Frees: func([]byte) bool { return true }}) // see roomFor
 	if err != nil {
 		return err
@@ -193,7 +194,7 @@ func (n *Database) awaitCatalog(ctx context.Context) error {
 			return fmt.Errorf("%w: to use this server again, start it with an empty data folder", catalog.ErrServerDropped)
 		}
 		if s.Cluster != "" && s.Servers[n.ID] != nil && !(anew && n.systemResumes()) {
-			_ = n.Members.SetFormed(local.Short(s.Cluster))
+			_ = n.Members.SetFormed(local.Short(s.ClusterAs(n.Config.CloneName)))
 			return nil
 		}
 		if s.Cluster == "" && n.leftOut(ctx) {
@@ -281,44 +282,6 @@ func (n *Database) EnablesFree(s *catalog.State) bool {
 		return *s.AutoEnable
 	}
 	return n.Config.AutoEnable
-}
-
-// dialSystem opens a feed of the system database from a voter, if possible one in this region.
-func (n *Database) dialSystem(ctx context.Context) (net.Conn, error) {
-	var near, far []string
-	for _, id := range n.LeaderCandidates() {
-		if m, _ := n.Members.Topology().Member(id); near == nil && m.Region == n.Config.Region && n.knowsLeader(ctx, id) {
-			near = append(near, id)
-		} else {
-			far = append(far, id)
-		}
-	}
-	for _, id := range append(near, far...) {
-		var votes bool
-		if err := n.Peers.Call(ctx, id, peer.Request{Op: "votes"}, &votes); errors.Is(err, catalog.ErrServerDropped) {
-			n.Dropped.Store(true)
-			return nil, err
-		} else if err != nil || !votes {
-			continue
-		}
-		m, ok := n.Members.Topology().Member(id)
-		if !ok {
-			continue
-		}
-		c, err := n.Network.DialDedicated(ctx, m.Cluster, id, transport.Feed, []byte(local.SystemGroup))
-		if err == nil {
-			return c, nil
-		}
-	}
-	return nil, failure.ErrNoAnswer
-}
-
-// knowsLeader reports whether another server hears from the leader of the system database.
-func (n *Database) knowsLeader(ctx context.Context, server string) bool {
-	ctx, cancel := context.WithTimeout(ctx, local.StatusTimeout)
-	defer cancel()
-	var leader string
-	return n.Peers.Call(ctx, server, peer.Request{Op: "leader", Database: local.SystemGroup}, &leader) == nil && leader != ""
 }
 
 // Group returns this server's member of the system database's Raft group; nil when it follows a feed instead.

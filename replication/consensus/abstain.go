@@ -1,0 +1,48 @@
+package consensus
+
+import (
+	"errors"
+
+	"github.com/hashicorp/raft"
+)
+
+var errAbstains = errors.New("this member takes no part in elections until it has caught up with a leader")
+
+// abstains reports whether this member must neither vote for a server nor ask it for a vote.
+//
+// A member that has forgotten entries could otherwise elect a leader that lacks them. With an even number of voters any
+// two quorums share two members, so that one of them still remembers, and abstaining would only cost the election.
+func (e *elector) abstains(server string) bool {
+	r := e.raft.Load()
+	if e.abstain == nil || r == nil || !e.abstain(server) {
+		return false
+	}
+	voters := 0
+	for _, s := range r.GetConfiguration().Configuration().Servers {
+		if s.Suffrage == raft.Voter {
+			voters++
+		}
+	}
+	return voters%2 == 1 || voters == 0
+}
+
+// refusesVote reports whether a message asks for a vote from which this member abstains.
+func (e *elector) refusesVote(m raft.RPC) bool {
+	switch q := m.Command.(type) {
+	case *raft.RequestPreVoteRequest:
+		return e.abstains(string(q.ID))
+	case *raft.RequestVoteRequest:
+		return e.abstains(string(q.ID))
+	}
+	return false
+}
+
+// RequestVote asks a member for its vote.
+func (e *elector) RequestVote(
+	id raft.ServerID, target raft.ServerAddress, q *raft.RequestVoteRequest, answer *raft.RequestVoteResponse,
+) error {
+	if e.abstains(string(id)) {
+		return errAbstains
+	}
+	return e.messenger.RequestVote(id, target, q, answer)
+}
