@@ -1,8 +1,10 @@
 package upgrade
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -11,11 +13,16 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"graticule/replication"
 )
 
-const (
-	holdLevel1 = "server.cluster.max_format_level=1"
-	levelQuery = "CALL dbms.cluster.formatLevel() YIELD clusterLevel RETURN DISTINCT clusterLevel"
+const levelQuery = "CALL dbms.cluster.formatLevel() YIELD clusterLevel RETURN DISTINCT clusterLevel"
+
+var (
+	releasedLevel = cmp.Or(os.Getenv("GRATICULE_RELEASED_LEVEL"), "1")
+	currentLevel  = fmt.Sprint(replication.SupportedLevel())
+	holdLevel     = "server.cluster.max_format_level=" + releasedLevel
 )
 
 // load is one writer for each server. Each write has an idempotency key and is repeated until it is acknowledged, so
@@ -105,15 +112,15 @@ func rollingUpgrade(t *testing.T, settings ...string) {
 	replace(servers[1], syscall.SIGKILL, current)
 	replace(servers[2], syscall.SIGTERM, current)
 	restore("late")
-	replace(servers[3], syscall.SIGTERM, current, holdLevel1)
+	replace(servers[3], syscall.SIGTERM, current, holdLevel)
 	admin := servers[0].driver("bolt", "neo4j")
-	awaitRows(t, admin, "system", levelQuery, "1")
+	awaitRows(t, admin, "system", levelQuery, releasedLevel)
 
 	replace(servers[1], syscall.SIGTERM, released) // a rollback, after all have run the new version
 	replace(servers[3], syscall.SIGTERM, current)
-	awaitRows(t, admin, "system", levelQuery, "1")
+	awaitRows(t, admin, "system", levelQuery, releasedLevel)
 	replace(servers[1], syscall.SIGTERM, current)
-	awaitRows(t, admin, "system", levelQuery, "2")
+	awaitRows(t, admin, "system", levelQuery, currentLevel)
 
 	restore("upgraded")
 	replace(servers[2], syscall.SIGKILL, current)
@@ -141,19 +148,19 @@ func TestSingleServerUpgradeIsFinalOnceTheLevelRises(t *testing.T) {
 	s.start(released)
 	s.awaitAvailable()
 	want := populate(t, s)
-	for _, step := range [][]string{{current, holdLevel1}, {released}, {current}} {
+	for _, step := range [][]string{{current, holdLevel}, {released}, {current}} {
 		s.stop(syscall.SIGTERM)
 		s.start(step[0], step[1:]...)
 		s.awaitAvailable()
 		want.checkServer(t, s)
 	}
-	awaitRows(t, s.driver("bolt", "neo4j"), "system", levelQuery, "2")
+	awaitRows(t, s.driver("bolt", "neo4j"), "system", levelQuery, currentLevel)
 	s.stop(syscall.SIGTERM)
 
 	ctx, cancel := context.WithTimeout(t.Context(), timeout)
 	defer cancel()
 	if out, err := s.command(ctx, released).CombinedOutput(); ctx.Err() != nil || !strings.Contains(string(out), "newer version") {
-		t.Errorf("the release did not refuse a folder of level 2: %v\n%s", err, out)
+		t.Errorf("the release did not refuse a folder of level %s: %v\n%s", currentLevel, err, out)
 	}
 	s.start(current)
 	s.awaitAvailable()
