@@ -23,19 +23,26 @@ type server struct {
 	bolt, http, listen, advertised string
 	command                        []string
 	log                            string
-	process                        *exec.Cmd // nil while it is down
+	process                        *exec.Cmd     // nil while it is down
+	ended                          chan struct{} // closed when the latest process has ended
 	driver                         neo4j.DriverWithContext
 }
 
-func (s *server) start() error {
+// start runs the server, with further settings for this run.
+func (s *server) start(settings ...string) error {
 	out, err := os.OpenFile(s.log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err
 	}
 	cmd := exec.Command(s.command[0], s.command[1:]...)
+	for _, setting := range settings {
+		cmd.Args = append(cmd.Args, "--set", setting)
+	}
 	cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), "NEO4J_AUTH="+user+"/"+password), out, out
 	if err = cmd.Start(); err == nil {
-		s.process = cmd
+		ended := make(chan struct{})
+		s.process, s.ended = cmd, ended
+		go func() { _ = cmd.Wait(); close(ended) }()
 	}
 	return errors.Join(err, out.Close())
 }
@@ -47,11 +54,21 @@ func (s *server) kill() error {
 		return nil
 	}
 	_ = cmd.Process.Kill()
-	_ = cmd.Wait()
+	<-s.ended
 	if cmd.ProcessState.Exited() {
 		return fmt.Errorf("server %d crashed (%v); see %s", s.index, cmd.ProcessState, s.log)
 	}
 	return nil
+}
+
+// exited reports whether the process has ended by itself.
+func (s *server) exited() bool {
+	select {
+	case <-s.ended:
+		return s.process != nil
+	default:
+		return false
+	}
 }
 
 func (s *server) signal(sig syscall.Signal) error { return s.process.Process.Signal(sig) }
@@ -146,10 +163,12 @@ func spread(n int) (regions []int) {
 }
 
 // leader returns a server that believes it leads, or else the first.
-func (c *cluster) leader(ctx context.Context) *server {
+func (c *cluster) leader(ctx context.Context) *server { return c.leaderOf(ctx, "neo4j") }
+
+func (c *cluster) leaderOf(ctx context.Context, database string) *server {
 	for _, s := range c.servers {
 		ctx, cancel := context.WithTimeout(ctx, 300*time.Millisecond)
-		err := get(ctx, s.http, "/db/neo4j/cluster/writable", discard)
+		err := get(ctx, s.http, "/db/"+database+"/cluster/writable", discard)
 		if cancel(); err == nil {
 			return s
 		}

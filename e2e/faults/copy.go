@@ -126,7 +126,7 @@ func checkLoading(ctx context.Context, s *server, database string) error {
 	return nil
 }
 
-// demo is a running `graticule demo` whose last region is 200 ms from the others.
+// demo is a running `graticule demo`.
 type demo struct {
 	options
 	driver neo4j.DriverWithContext
@@ -141,7 +141,12 @@ func (d demo) command(args ...string) *exec.Cmd {
 }
 
 // checkCatchUp restores a large database on the demo, and adds a secondary in the farthest region under writers.
-func checkCatchUp(ctx context.Context, o options) (err error) {
+func checkCatchUp(ctx context.Context, o options) error {
+	return withLargeDemo(ctx, o, "40,200,200", demo.addSecondary)
+}
+
+// withLargeDemo runs test on a demo whose primaries hold a large database, and then the command of the option -then.
+func withLargeDemo(ctx context.Context, o options, roundTrips string, test func(demo, context.Context) error) (err error) {
 	if o.voters = 1; o.backup == "" {
 		o.backup = filepath.Join(o.dir, "large.backup")
 	}
@@ -155,7 +160,7 @@ func checkCatchUp(ctx context.Context, o options) (err error) {
 		}
 	}
 	d := demo{options: o}
-	cmd := d.command("--data", filepath.Join(o.dir, "demo"), "--rtt", "40,200,200", "--bolt-port", fmt.Sprint(o.port),
+	cmd := d.command("--data", filepath.Join(o.dir, "demo"), "--rtt", roundTrips, "--bolt-port", fmt.Sprint(o.port),
 		"--http-port", fmt.Sprint(o.port+20), "--cluster-port", fmt.Sprint(o.port+40))
 	if err := cmd.Start(); err != nil {
 		return err
@@ -167,7 +172,7 @@ func checkCatchUp(ctx context.Context, o options) (err error) {
 	if err := d.restore(ctx); err != nil {
 		return err
 	}
-	if err := d.addSecondary(ctx); err != nil || o.then == "" {
+	if err := test(d, ctx); err != nil || o.then == "" {
 		return err
 	}
 	then := exec.CommandContext(ctx, "sh", "-c", o.then)

@@ -16,6 +16,8 @@ type options struct {
 	duration                          time.Duration
 	binary, dir, backup, then         string
 	port, voters, clients, megabytes  int
+	steps                             int
+	only                              string
 	seed                              uint64
 	faults, transactions, leaderReads int64
 	wan                               bool
@@ -40,6 +42,8 @@ func main() {
 	flag.StringVar(&o.backup, "backup", "", "catch-up: absolute path of the database's backup, generated if missing")
 	flag.StringVar(&o.then, "then", "", "catch-up: a shell command to run against the demo afterwards")
 	flag.DurationVar(&o.duration, "duration", 0, "history: go on with faults for this long at least")
+	flag.IntVar(&o.steps, "steps", 4, "operator: actions in the sequence; 0 means each kind once")
+	flag.StringVar(&o.only, "only", "", "operator: comma-separated kinds of action to choose from")
 	timeout := flag.Duration("timeout", time.Hour, "for all scenarios together")
 	flag.Parse()
 	log.SetFlags(log.Ltime)
@@ -53,6 +57,7 @@ func run(o options, names []string, timeout time.Duration) (err error) {
 		"history": checkHistory, "reads": checkReads, "slow-copy": checkSlowCopy, "catch-up": checkCatchUp,
 		"region-loss": checkRegionLoss, "churn": checkChurn,
 		"relay": checkRelay, "local-load": checkLocalLoad,
+		"operator": checkOperator, "disk-trouble": checkDiskTrouble,
 	}
 	if len(names) == 0 {
 		return errors.New("name a scenario; see docs/fault-testing.md")
