@@ -57,6 +57,7 @@ type TxConfig struct {
 	HasTimeout       bool // Timeout was given; 0 then means no limit
 	Metadata         *graph.Map
 	ImpersonatedUser string
+	Implicit         bool // BEGIN only: the transaction may run CALL … IN TRANSACTIONS
 }
 
 // Transaction is an explicit transaction.

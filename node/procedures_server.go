@@ -7,7 +7,7 @@ import (
 
 	"graticule/cypher/exec"
 	"graticule/graph"
-	"graticule/node/internal/session"
+	"graticule/node/internal/activity"
 	"graticule/status"
 )
 
@@ -29,7 +29,7 @@ func (n *Node) serverProcedures() []*exec.Procedure {
 					first = d.Created
 				}
 			}
-			return [][]graph.Value{{s(state.Cluster), s("system"), s(session.TimeText(time.Unix(0, first)))}}, nil
+			return [][]graph.Value{{s(state.Cluster), s("system"), s(activity.TimeText(time.Unix(0, first)))}}, nil
 		}).OnSystem(),
 		exec.Declare("DBMS", "dbms.listCapabilities() :: (name :: STRING, description :: STRING, value :: ANY)", "What this server offers.", func(*exec.ProcedureContext, []graph.Value) ([][]graph.Value, error) {
 			return nil, nil

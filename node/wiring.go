@@ -2,6 +2,7 @@ package node
 
 import (
 	"graticule/console"
+	"graticule/node/internal/activity"
 	"graticule/node/internal/admin"
 	"graticule/node/internal/auth"
 	"graticule/node/internal/consoleapi"
@@ -126,13 +127,13 @@ func (n *Node) wire() {
 		Dynamic: func() session.Dynamic {
 			cfg := n.now()
 			return session.Dynamic{
-				BookmarkTimeout:    cfg.BookmarkTimeout,
-				LockTimeout:        cfg.LockTimeout,
-				MemoryTransaction:  cfg.Memory.Transaction,
-				QueryLogBegins:     cfg.QueryLog.Begins,
-				QueryLogEnabled:    cfg.QueryLog.Enabled,
-				QueryLogParameters: cfg.QueryLog.Parameters,
-				QueryLogThreshold:  cfg.QueryLog.Threshold,
+				BookmarkTimeout:   cfg.BookmarkTimeout,
+				LockTimeout:       cfg.LockTimeout,
+				MemoryTransaction: cfg.Memory.Transaction,
+				QueryLog: activity.QueryLog{
+					Enabled: cfg.QueryLog.Enabled, Begins: cfg.QueryLog.Begins,
+					Parameters: cfg.QueryLog.Parameters, Threshold: cfg.QueryLog.Threshold,
+				},
 				TransactionTimeout: cfg.TransactionTimeout,
 			}
 		},
@@ -151,7 +152,7 @@ func (n *Node) wire() {
 			Resources: &n.local,
 			Peers:     &n.peers,
 			Auth:      &n.auth,
-			Sessions:  &n.sessions,
+			Sessions:  &n.sessions.Activity,
 			Region:    cfg.Region,
 			NoAuth:    cfg.NoAuth,
 		},

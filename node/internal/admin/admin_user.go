@@ -26,7 +26,7 @@ func (a *administration) createUser(cmd *ast.CreateUser) (outcome, error) {
 		return outcome{}, nil
 	case old != nil && !cmd.OrReplace:
 		return outcome{}, status.New(status.ArgumentError, "42N12", "Failed to create the specified user '%s': User already exists.", who)
-	case old != nil && a.t.User() != nil && a.t.User().Name == who:
+	case old != nil && a.t.Principal().Name == who:
 		return outcome{}, status.New(status.ArgumentError, "42N99", "Failed to replace the specified user '%s': Deleting yourself is not allowed.", who)
 	}
 	u := catalog.User{Name: who, ID: local.NewUUID(), ChangeRequired: true}
@@ -69,7 +69,7 @@ func (a *administration) alterUser(cmd *ast.AlterUser) (outcome, error) {
 		return outcome{}, nil
 	case old == nil:
 		return outcome{}, status.New(status.ArgumentError, "42N09", "Failed to alter the specified user '%s': User does not exist.", who)
-	case cmd.Suspended != nil && *cmd.Suspended && a.t.User() != nil && a.t.User().Name == who:
+	case cmd.Suspended != nil && *cmd.Suspended && a.t.Principal().Name == who:
 		return outcome{}, status.New(status.ArgumentError, "42N98", "Failed to alter the specified user '%s': Changing your own activation status is not allowed.", who)
 	}
 	u := *old
@@ -86,7 +86,7 @@ func (a *administration) alterUser(cmd *ast.AlterUser) (outcome, error) {
 func (a *administration) dropUser(cmd *ast.DropUser) (outcome, error) {
 	who := a.name(cmd.Name)
 	switch {
-	case a.t.User() != nil && a.t.User().Name == who:
+	case a.t.Principal().Name == who:
 		return outcome{}, status.New(status.ArgumentError, "42N99", "Failed to delete the specified user '%s': Deleting yourself is not allowed.", who)
 	case a.state.Users[who] == nil && cmd.IfExists:
 		return outcome{}, nil
@@ -113,13 +113,13 @@ func (a *administration) renameUser(cmd *ast.RenameUser) (outcome, error) {
 }
 
 func (a *administration) setOwnPassword(from, to graph.Value) (outcome, error) {
-	if a.t.User() == nil || a.state.Users[a.t.User().Name] == nil {
+	if a.state.Users[a.t.Principal().Name] == nil {
 		return outcome{}, status.New(status.ArgumentError, "22N00", "Nobody is logged in whose password could be changed.")
 	}
 	if from.Kind() != graph.KindString || to.Kind() != graph.KindString {
 		return outcome{}, status.New(status.ArgumentError, "22N00", "The passwords must be strings.")
 	}
-	u := *a.state.Users[a.t.User().Name]
+	u := *a.state.Users[a.t.Principal().Name]
 	if err := a.checkPassword(to); err != nil {
 		return outcome{}, err
 	}

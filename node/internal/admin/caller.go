@@ -3,7 +3,6 @@ package admin
 import (
 	"context"
 
-	"graticule/catalog"
 	"graticule/cypher"
 	"graticule/graph"
 	"graticule/node/internal/auth"
@@ -12,8 +11,8 @@ import (
 
 // Caller is the transaction that a command runs in. Procedures find it in exec.ProcedureContext.Server.
 type Caller interface {
-	// User is who logged in, and Actor whose privileges apply; they differ under impersonation.
-	User() *catalog.User
+	// Principal is who logged in, and Actor whose privileges apply; they differ under impersonation.
+	Principal() auth.Principal
 	Actor() string
 	Grants() *auth.Grants
 	// Version is the Cypher version of the current statement.

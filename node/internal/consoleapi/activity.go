@@ -5,9 +5,9 @@ import (
 	"net/http"
 	"slices"
 
+	"graticule/node/internal/activity"
 	"graticule/node/internal/auth"
 	"graticule/node/internal/querystats"
-	"graticule/node/internal/session"
 	"graticule/status"
 )
 
@@ -43,7 +43,7 @@ func cost(s querystats.Stats, order string) int64 {
 
 type transaction struct {
 	origin
-	session.Activity
+	activity.Summary
 }
 
 // Transactions returns the oldest open transactions.
@@ -56,7 +56,7 @@ func (s *Service) Transactions(r *http.Request, _ *auth.Grants) (any, error) {
 func (s *Service) localTransactions(visible func(database, user string) bool) []transaction {
 	var all []transaction
 	here := s.here()
-	for _, a := range s.Sessions.Activity(visible) {
+	for _, a := range s.Sessions.Summaries(visible) {
 		all = append(all, transaction{here, a})
 	}
 	return oldest(all)

@@ -76,7 +76,7 @@ func (s *Service) answer(q question) (any, error) {
 	case "round-trips":
 		return s.localRoundTrips(), g.DBMS("show_server")
 	case "terminate":
-		return s.Sessions.Terminate(g, q.ID), nil
+		return s.Sessions.TerminateOne(g, q.ID), nil
 	}
 	return nil, fmt.Errorf("unknown question %q", q.Kind)
 }

@@ -6,11 +6,11 @@ import (
 	"net/http"
 	"strings"
 
+	"graticule/node/internal/activity"
 	"graticule/node/internal/auth"
 	"graticule/node/internal/failure"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
-	"graticule/node/internal/session"
 	"graticule/status"
 )
 
@@ -34,10 +34,10 @@ type Auth interface {
 	Grants(name string) (*auth.Grants, error)
 }
 
-// Sessions is the part of session.Manager that this package calls.
+// Sessions is the part of activity.Tracker that this package calls.
 type Sessions interface {
-	Activity(visible func(database, user string) bool) []session.Activity
-	Terminate(g *auth.Grants, id string) bool
+	Summaries(visible func(database, user string) bool) []activity.Summary
+	TerminateOne(g *auth.Grants, id string) bool
 }
 
 // Endpoint computes the answer to an authenticated request.

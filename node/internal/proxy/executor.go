@@ -158,7 +158,7 @@ func (e *execution) open(ctx context.Context, payload []byte) (reply, error) {
 	e.session = accepted.Session
 	e.cfg = bolt.TxConfig{
 		Database: accepted.Database, Read: req.Read, Bookmarks: req.Bookmarks,
-		Metadata: req.Metadata.Values, ImpersonatedUser: req.Impersonated,
+		Metadata: req.Metadata.Values, ImpersonatedUser: req.Impersonated, Implicit: req.Implicit,
 	}
 	if req.Timeout != nil {
 		e.cfg.Timeout, e.cfg.HasTimeout = *req.Timeout, true

@@ -39,6 +39,7 @@ type Request struct {
 	Impersonated string `json:"impersonated,omitempty"`
 
 	Explicit  bool           `json:"explicit,omitempty"`
+	Implicit  bool           `json:"implicit,omitempty"` // an explicit one that may commit batches; from format level 3
 	Read      bool           `json:"read,omitempty"`
 	Strict    bool           `json:"strict,omitempty"`    // write-mode reads wait for the leader's read index
 	Secondary bool           `json:"secondary,omitempty"` // no primary may execute it

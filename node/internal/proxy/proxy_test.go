@@ -270,7 +270,7 @@ func sampleFrames(t testing.TB) []golden.Bytes {
 		return appendFrame(nil, kind, b)
 	}
 	request := Request{
-		"d1", 7, "alice", "u1", "bob", true, true, true, true, []string{"FB:"}, new(time.Second), Map{values},
+		"d1", 7, "alice", "u1", "bob", true, false, true, true, true, []string{"FB:"}, new(time.Second), Map{values},
 		"bolt-1", "client:1", "gateway:7687", "eu", make([]byte, 24),
 	}
 	sum := summaryOf(bolt.Summary{
@@ -290,6 +290,18 @@ func sampleFrames(t testing.TB) []golden.Bytes {
 		{Name: "cancel", Data: asJSON(frameCancel, status.New(status.Terminated, "25N14", "m"))},
 		{Name: "rows", Data: appendFrame(nil, frameRows, encoding.Append(nil, graph.List([]graph.Value{graph.UUIDOf(1, 2)})))},
 		{Name: "reply", Data: asJSON(frameReply, reply{Leader: "s1", Columns: []string{"n"}, Summary: sum, Bookmark: "FB:"})},
+	}
+}
+
+func TestGoldenImplicitRequest(t *testing.T) {
+	b, err := json.Marshal(Request{Database: "d1", Explicit: true, Implicit: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var read Request
+	pinned := golden.Check(t, "implicit.golden", golden.Bytes{Name: "open", Data: b})
+	if err := json.Unmarshal(pinned[0].Data, &read); err != nil || !read.Implicit {
+		t.Errorf("read as %+v, error %v", read, err)
 	}
 }
 

@@ -19,7 +19,6 @@ import (
 	"graticule/graphstore"
 	"graticule/internal/durable"
 	"graticule/internal/room"
-	"graticule/node/internal/contention"
 	"graticule/node/internal/failure"
 	"graticule/node/internal/lifecycle"
 	"graticule/node/internal/local"
@@ -53,17 +52,13 @@ type Replica struct {
 	upstream  atomic.Pointer[local.Feed] // the latest feed from a primary
 	preloaded atomic.Bool                // see preload
 
-	origin    [16]byte           // of this server's commits: its id
-	Retries   contention.Retries // explicit transactions that failed with one
-	Writers   writers            // while this server leads
+	origin    [16]byte // of this server's commits: its id
+	Writers   writers  // while this server leads
 	marked    atomic.Pointer[mark]
-	Confirmed atomic.Pointer[time.Time] // the copy has had all that was committed then
 	learned   atomic.Pointer[learnedLeader]
 	suspected atomic.Pointer[learnedLeader]
 	telling   sync.Mutex    // guards news
 	news      chan struct{} // closes when somebody says who leads; nil when nobody waits
-
-	OptimismFailed atomic.Pointer[time.Time] // see pessimisticFor
 }
 
 // mark is the bookmark of a position.

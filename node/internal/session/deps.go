@@ -2,47 +2,20 @@ package session
 
 import (
 	"context"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"graticule/catalog"
 	"graticule/cypher"
 	"graticule/cypher/exec"
-	"graticule/graphstore"
-	"graticule/internal/spill"
+	"graticule/node/internal/activity"
 	"graticule/node/internal/admin"
 	"graticule/node/internal/auth"
-	"graticule/node/internal/gdshost"
 	"graticule/node/internal/local"
-	"graticule/node/internal/proxy"
 	"graticule/node/internal/replica"
 	"graticule/replication/consensus"
 	"graticule/routing"
 	"graticule/transport"
 )
-
-// Manager holds the sessions and open transactions of this server, and the engine and memory they share.
-type Manager struct {
-	Deps
-
-	Engine *cypher.Engine
-
-	Analytics *gdshost.Host
-
-	txs      transactions
-	lanes    sync.Map // auto-commit statements that met a conflict: *lane by *replica.Replica
-	Memory   exec.MemoryPool
-	Disk     spill.Disk                        // rows that do not fit into memory
-	workers  exec.Workers                      // that help heavy reads
-	queries  atomic.Uint64                     // statements run, for their ids
-	sessions sync.Map                          // of clients: *session
-	void     func() (*graphstore.Store, error) // the graph of statements that have none; opened on first use
-
-	Routed  proxy.Streams // transactions that run here for clients of other servers
-	gateway gateway
-	warned  atomic.Pointer[time.Time] // when unknown routing names were last logged
-}
 
 // Deps is what a Manager needs from the rest of the server. It is set once, before first use.
 type Deps struct {
@@ -66,7 +39,7 @@ type Peers interface {
 type Auth interface {
 	Authenticate(name string, password string, client string) (*catalog.User, error)
 	DatabaseOf(name string, g *auth.Grants) (*catalog.Database, error)
-	Grants(name string) (*auth.Grants, error)
+	Authorize(p *auth.Principal, impersonated string) (*auth.Grants, error)
 	VisibleDatabase(name string, g *auth.Grants) (*catalog.Database, error)
 }
 
@@ -108,9 +81,6 @@ type Dynamic struct {
 	BookmarkTimeout    time.Duration
 	LockTimeout        time.Duration
 	MemoryTransaction  int64
-	QueryLogBegins     bool
-	QueryLogEnabled    bool
-	QueryLogParameters bool
-	QueryLogThreshold  time.Duration
+	QueryLog           activity.QueryLog
 	TransactionTimeout time.Duration
 }

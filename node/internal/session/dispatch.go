@@ -1,91 +1,159 @@
 package session
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
+	"strings"
 
 	"graticule/bolt"
-	"graticule/catalog"
-	"graticule/cypher"
 	"graticule/graph"
+	"graticule/node/internal/activity"
+	"graticule/node/internal/gds"
 	"graticule/node/internal/local"
-	"graticule/node/internal/peerauth"
 	"graticule/node/internal/proxy"
+	"graticule/node/internal/txn"
 	"graticule/replication"
 	"graticule/routing"
 	"graticule/status"
 )
 
-// route says where a transaction runs. Its first statement that needs the graph binds it to one server. A transaction
-// that runs elsewhere stays open here too, so that it can be listed, timed out and terminated on the client's server.
-type route struct {
-	pinned bool               // no primary may run it
-	server string             // that it is bound to; "" until then
-	remote *proxy.Transaction // if that is another server
+// use moves an auto-commit statement to the database that all its USE clauses name, if there is one.
+func (t *transaction) use(s txn.Statement) {
+	names := s.Graphs()
+	if len(names) == 0 {
+		return
+	}
+	if !slices.ContainsFunc(names, func(name string) bool { return !strings.EqualFold(name, "system") }) {
+		t.config.Database = "system"
+		return
+	}
+	state, _ := t.session.m.Catalog.State()
+	first := state.Find(names[0])
+	if first != nil && !slices.ContainsFunc(names, func(name string) bool { return state.Find(name) != first }) {
+		t.config.Database = names[0]
+	}
 }
 
 // locate attaches a new transaction to the local replica, unless another server should run it.
-func (t *tx) locate() error {
-	s, n := t.s, t.n
-	t.route.pinned = t.mustPin()
-	t.copy = n.Replicas.Get(t.def.ID)
-	if t.copy == nil {
+func (t *transaction) locate() error {
+	s, m := t.session, t.session.m
+	if t.scope.Database.ID == local.SystemGroup {
+		return nil
+	}
+	direct := s.client.Origin == activity.Direct
+	t.pinned = s.pinned || direct && t.mustPin()
+	t.scope.Strict = !t.config.Read && (s.strict || t.pinned)
+	r := m.Replicas.Get(t.scope.Database.ID)
+	if r == nil {
 		return t.mayProxy()
 	}
-	if !s.proxied && (t.route.pinned || s.routesOnServer()) {
-		if ids := t.executors(); len(ids) == 0 || ids[0] != n.ID {
-			t.copy = nil
+	if direct && (t.pinned || s.routesOnServer()) {
+		if ids := t.executors(); len(ids) == 0 || ids[0] != m.ID {
+			return nil
 		}
 	}
-	return nil
+	return t.attach(r)
 }
 
-func (t *tx) mustPin() bool {
-	if t.s.proxied {
-		return t.s.origin.Secondary
-	}
-	if t.grants.Pinned {
-		return true
-	}
+func (t *transaction) mustPin() bool {
 	// At format level 1 the policy only shapes routing tables, and those name the leader as the writer.
-	return routing.Pins(t.s.info.RoutingContext["policy"]) && t.n.FormatLevel() >= replication.Level2
+	return t.scope.Grants.Pinned ||
+		routing.Pins(t.session.client.RoutingContext["policy"]) && t.session.m.FormatLevel() >= replication.Level2
 }
 
-// routesOnServer reports whether the client reached this server by chance, not by a routing table or a bolt:// address.
-func (s *session) routesOnServer() bool {
-	route := s.info.RoutingContext
-	return (route != nil || s.info.Protocol == "http") && s.n.Routing().RoutesOnServer(route["address"]) && s.n.Proxies()
-}
+// errOtherServer means that a statement must run on another server than the one its transaction is bound to.
+var errOtherServer = errors.New("the transaction is bound to another server")
 
-// Proxies reports whether this server can run transactions on others.
-func (n *Manager) Proxies() bool { return n.proxyObstacle() == "" }
-
-func (n *Manager) proxyObstacle() string {
-	switch state, _ := n.Catalog.State(); {
-	case n.Routing().NoServerSide:
-		return "dbms.routing.enabled is false"
-	case !peerauth.Enabled(state, n.ID) || n.Dropped.Load():
-		return "this server is not enabled"
-	case state.Level() < replication.Level2:
-		return "the cluster is not at format level 2 yet"
+// dispatch chooses the participant for a statement and starts the statement there.
+func (t *transaction) dispatch(s txn.Statement) (txn.Result, error) {
+	m, def := t.session.m, t.scope.Database
+	if def.ID == local.SystemGroup {
+		return t.system.Run(s)
 	}
-	return ""
-}
-
-func (t *tx) mayProxy() error {
-	obstacle := t.n.proxyObstacle()
+	needs := gds.NeedsOf(s.Calls(), s.Params)
+	s.Linearizable = needs.Projects
+	if t.session.client.Origin != activity.Direct { // work for another server takes no second hop
+		return t.local.Run(s)
+	}
+	required := "" // the server that has the statement's projected graphs
+	if needs.Any() {
+		var err error
+		if required, err = m.Analytics.Route(t.scope.Context, def, analyticsSession{t}.Caller(), needs); err != nil {
+			return nil, err
+		}
+	}
 	switch {
-	case t.s.proxied || t.s.info.ID == "": // work for another server takes no second hop
-		return notHosted(t.def.Name)
-	case obstacle == "":
-		return nil
-	case t.n.Replicas.Get(t.def.ID) != nil:
-		return unavailable("The statement must run on another server, but server-side routing is off: %s.", obstacle)
+	case required == "" && s.ServerScoped():
+		return t.here().Run(s)
+	case required != "" && t.pinned && def.Role(required) != "secondary":
+		return nil, t.noExecutor(nil)
+	case required != "" && t.server == "":
+		return t.bind([]string{required}, s)
+	case required != "" && required != t.server:
+		return nil, errOtherServer
+	case t.remote != nil:
+		return t.runRemote(s)
+	case t.local == nil:
+		return t.bind(t.executors(), s)
 	}
-	return unavailable("Database '%s' has no copy on this server. Use a neo4j:// address, so that the driver finds one. "+
-		"Server-side routing is off: %s.", t.def.Name, obstacle)
+	t.server = m.ID
+	return t.local.Run(s)
+}
+
+// bind runs the transaction's first statement on the first of servers that takes it.
+func (t *transaction) bind(servers []string, s txn.Statement) (txn.Result, error) {
+	self := t.session.m.ID
+	var refusal error
+	for i, id := range servers {
+		if t.server = id; id == self {
+			return t.bindHere(s)
+		}
+		if err := t.mayProxy(); err != nil {
+			if slices.Contains(servers, self) {
+				continue
+			}
+			return nil, err
+		}
+		if refusal = t.connect(id, i == len(servers)-1); refusal == nil {
+			var r txn.Result
+			if r, refusal = t.runRemote(s); !errors.Is(refusal, proxy.ErrNotStarted) {
+				return r, refusal
+			}
+		}
+		t.remote = nil
+		t.record.RouteTo("")
+		if err := context.Cause(t.scope.Context); err != nil {
+			return nil, err
+		}
+	}
+	return nil, t.noExecutor(refusal)
+}
+
+func (t *transaction) bindHere(s txn.Statement) (txn.Result, error) {
+	if t.local == nil {
+		r := t.session.m.Replicas.Get(t.scope.Database.ID)
+		if r == nil {
+			return nil, notHosted(t.Database())
+		}
+		if err := t.attach(r); err != nil {
+			return nil, err
+		}
+	}
+	return t.local.Run(s)
+}
+
+// noExecutor is the error of a transaction that no server took; refusal is that of the last one, if any was asked.
+func (t *transaction) noExecutor(refusal error) error {
+	detail := ""
+	if e := status.As(refusal); e != nil {
+		detail = " " + e.Message
+	}
+	if t.pinned {
+		return unavailable("No secondary of database '%s' is available, and this session is pinned to secondaries. "+
+			"Try again later, or add one with ALTER DATABASE ... SET TOPOLOGY.%s", t.Database(), detail)
+	}
+	return unavailable("No server that hosts database '%s' and matches the routing policy is available.%s", t.Database(), detail)
 }
 
 func unavailable(format string, args ...any) error {
@@ -96,150 +164,30 @@ func notHosted(database string) error {
 	return unavailable("Database '%s' is not available on the server that the transaction was routed to.", database)
 }
 
-// executors returns the servers that may run the transaction, best first.
-func (t *tx) executors() []string {
-	n := t.n
-	client := routing.Client{Region: n.Config.Region, Policy: t.s.info.RoutingContext["policy"], Pinned: t.route.pinned}
-	return n.Routing().Executors(n.replicasOf(t.def), client, n.ID, t.cfg.Read, n.gateway.turn.Add(1))
-}
-
-// replicasOf is servers with what this server knows sooner than gossip.
-func (n *Manager) replicasOf(def *catalog.Database) []routing.Server {
-	own, leader := n.Replicas.Get(def.ID), n.gateway.leaderOf(def.ID)
-	if own != nil {
-		leader = cmp.Or(own.LeaderHint(), leader)
-	}
-	servers := n.servers(def)
-	for i := range servers {
-		s := &servers[i]
-		s.Leader = s.ID == leader && s.Role == "primary"
-		if s.ID == n.ID {
-			s.Alive, s.Behind = own != nil, own != nil && own.Lagging()
-		} else if n.gateway.suspects(s.ID) {
-			s.Behind = true
-		}
-	}
-	return servers
-}
-
-// dispatch runs a statement on another server if it belongs there. Without a result or an error, it is to run here.
-func (t *tx) dispatch(p *cypher.Prepared, text string, params *graph.Map) (bolt.Result, error) {
-	if t.s.proxied || t.def.ID == local.SystemGroup {
-		return nil, nil
-	}
-	required, err := t.analyticsServer(p, params)
-	switch {
-	case err != nil:
-		return nil, err
-	case required == "" && p.ServerScoped():
-		return nil, nil
-	case required != "" && t.route.pinned && t.def.Role(required) != "secondary":
-		return nil, t.noExecutor(nil)
-	case required != "" && t.route.server == "":
-		return t.bind([]string{required}, p, text, params)
-	case required != "" && required != t.route.server:
-		return t.runOutside(text, params)
-	case t.route.remote != nil:
-		return t.runRemote(p, text, params)
-	case t.copy == nil:
-		return t.bind(t.executors(), p, text, params)
-	}
-	t.route.server = t.n.ID
-	return nil, nil
-}
-
-// bind runs the transaction's first statement on the first of servers that takes it.
-func (t *tx) bind(servers []string, p *cypher.Prepared, text string, params *graph.Map) (bolt.Result, error) {
-	var last error
-	for i, id := range servers {
-		t.route.server = id
-		if id == t.n.ID {
-			return nil, t.attach()
-		}
-		if err := t.mayProxy(); err != nil {
-			if slices.Contains(servers, t.n.ID) {
-				continue
-			}
-			return nil, err
-		}
-		if last = t.connect(id, i == len(servers)-1); last == nil {
-			var r bolt.Result
-			if r, last = t.runRemote(p, text, params); !errors.Is(last, proxy.ErrNotStarted) {
-				return r, last
-			}
-		}
-		t.route.remote = nil
-		t.routedTo.Store(nil)
-		if err := context.Cause(t.ctx); err != nil {
-			return nil, err
-		}
-	}
-	return nil, t.noExecutor(last)
-}
-
-// attach makes up for what begin skipped when it expected the transaction to run elsewhere.
-func (t *tx) attach() error {
-	if t.copy != nil {
-		return nil
-	}
-	if t.copy = t.n.Replicas.Get(t.def.ID); t.copy == nil {
-		return notHosted(t.def.Name)
-	}
-	if err := t.awaitBookmarks(t.ctx, t.others); err != nil {
-		return err
-	}
-	return t.awaitFresh(t.ctx)
-}
-
-// noExecutor is the error of a transaction that no server took; last is the last refusal, if any was asked.
-func (t *tx) noExecutor(last error) error {
-	detail := ""
-	if e := status.As(last); e != nil {
-		detail = " " + e.Message
-	}
-	if t.route.pinned {
-		return unavailable("No secondary of database '%s' is available, and this session is pinned to secondaries. "+
-			"Try again later, or add one with ALTER DATABASE ... SET TOPOLOGY.%s", t.def.Name, detail)
-	}
-	return unavailable("No server that hosts database '%s' and matches the routing policy is available.%s", t.def.Name, detail)
-}
-
-// runOutside runs a statement as an auto-commit one, because its explicit transaction is bound to another server.
-// Neither may write: the statement would miss the transaction's writes, and a rollback would miss the statement's.
-func (t *tx) runOutside(text string, params *graph.Map) (bolt.Result, error) {
-	if t.sort != readQuery {
-		return nil, status.New(status.ForbiddenDueToTxType, "25N01",
+// runDetached runs a statement as an auto-commit one, because its transaction is bound to another server. Neither may
+// write: the statement would miss the transaction's writes, and a rollback would miss the statement's.
+func (t *transaction) runDetached(text string, params *graph.Map) (r bolt.Result, err error) {
+	if t.statements == readQuery {
+		cfg := t.config
+		cfg.Database = t.Database()
+		r, err = t.session.Run(t.scope.Context, cfg, text, params)
+	} else {
+		err = status.New(status.ForbiddenDueToTxType, "25N01",
 			"The statement must run on another server than its transaction, which is possible only if neither writes. "+
 				"Run it in a transaction of its own.")
 	}
-	cfg := t.cfg
-	cfg.Database = t.def.Name
-	r, err := t.s.Run(t.ctx, cfg, text, params)
 	if err != nil {
+		t.fail(err)
 		return nil, err
 	}
-	return outsideResult{r}, nil
+	return detachedResult{r}, nil
 }
 
-// outsideResult has no bookmark, like any result in an explicit transaction.
-type outsideResult struct{ bolt.Result }
+// detachedResult has no bookmark, like any result in an explicit transaction.
+type detachedResult struct{ bolt.Result }
 
-func (r outsideResult) Summary() bolt.Summary {
+func (r detachedResult) Summary() bolt.Summary {
 	sum := r.Result.Summary()
 	sum.Bookmark = ""
 	return sum
-}
-
-// commitRouted commits the part of an explicit transaction that ran elsewhere, and returns the bookmark of both parts.
-func (t *tx) commitRouted() (string, error) {
-	if t.route.remote == nil {
-		return t.bookmark(), nil
-	}
-	bookmark, err := t.route.remote.Commit()
-	if err != nil || t.system.Index == 0 {
-		return bookmark, t.failsRemotely(err)
-	}
-	marks := routing.Bookmarks{}
-	err = errors.Join(marks.Parse(bookmark), marks.Parse(t.bookmark()))
-	return marks.String(), err
 }

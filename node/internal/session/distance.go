@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"graticule/node/internal/activity"
 	"graticule/node/internal/local"
 )
 
@@ -14,35 +15,35 @@ const settling = 5 * time.Millisecond
 // region is where the client stands. A client that routes names its region, or it is that
 // of the server it first asked, as for its routing table; others are near this server.
 func (s *session) region() string {
-	route := s.info.RoutingContext
+	route := s.client.RoutingContext
 	if region, named := route["region"]; named {
 		return region
 	}
-	state, _ := s.n.Catalog.State()
+	state, _ := s.m.Catalog.State()
 	for _, srv := range state.Servers {
 		if route != nil && srv.Bolt == route["address"] {
 			return srv.Region
 		}
 	}
-	return s.n.Config.Region
+	return s.m.Config.Region
 }
 
 // distance is the emulated way from this server to a client, one way; there is none
 // without emulated round trips.
 func (s *session) distance() time.Duration {
-	if len(s.n.EmulatedRTT) == 0 || s.proxied {
+	if len(s.m.EmulatedRTT) == 0 || s.client.Origin != activity.Direct {
 		return 0
 	}
 	region := s.region()
-	if region == s.n.Config.Region {
+	if region == s.m.Config.Region {
 		return 0
 	}
-	state, _ := s.n.Catalog.State()
+	state, _ := s.m.Catalog.State()
 	for _, srv := range state.Servers {
 		if srv.Region != region {
 			continue
 		}
-		if rtt, ok := s.n.EmulatedRTT[srv.Cluster]; ok {
+		if rtt, ok := s.m.EmulatedRTT[srv.Cluster]; ok {
 			return rtt/2 + settling
 		}
 	}

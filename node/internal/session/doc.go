@@ -1,6 +1,8 @@
-// Package session implements bolt.Backend for Bolt and HTTP clients: logins, routing tables, and auto-commit and
-// explicit transactions with their bookmarks, strict reads and reruns after conflicts.
+// Package session implements bolt.Backend for Bolt and HTTP clients: logins, routing tables and transactions.
 //
-// A transaction runs on its connection's goroutine. Contended auto-commit statements are handed to the goroutine of
-// their replica's lane, which commits them in batches.
+// Every statement takes the same steps, in pipeline.go: prepare, begin if it is an auto-commit one, authorize, choose
+// the participant, run and finish. Package txn has the participants and the states of a transaction, and package
+// activity records them. Work for other servers enters the same pipeline, from executor.go and forward.go.
+//
+// A session and its transactions belong to the goroutine of their connection.
 package session

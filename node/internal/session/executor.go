@@ -5,7 +5,8 @@ import (
 	"time"
 
 	"graticule/bolt"
-	"graticule/catalog"
+	"graticule/node/internal/activity"
+	"graticule/node/internal/auth"
 	"graticule/node/internal/proxy"
 	"graticule/transport"
 )
@@ -14,38 +15,37 @@ import (
 const catalogWait = 5 * time.Second
 
 // ServeRouted runs a transaction for the client of another server.
-func (n *Manager) ServeRouted(ctx context.Context, _ []byte, c transport.Conn) {
-	if err := n.Routed.Serve(ctx, c.Peer(), c, proxy.Backend{Accept: n.accept, Reserve: n.Memory.Room}); err != nil {
-		n.Log.Error("routed transaction failed", "gateway", c.Peer(), "error", err)
+func (m *Manager) ServeRouted(ctx context.Context, _ []byte, c transport.Conn) {
+	if err := m.Routed.Serve(ctx, c.Peer(), c, proxy.Backend{Accept: m.accept, Reserve: m.Memory.Room}); err != nil {
+		m.Log.Error("routed transaction failed", "gateway", c.Peer(), "error", err)
 	}
 }
 
-func (n *Manager) accept(ctx context.Context, req *proxy.Request) (proxy.Accepted, error) {
+func (m *Manager) accept(ctx context.Context, req *proxy.Request) (proxy.Accepted, error) {
 	// A privilege that the gateway knows to be revoked must be revoked here too.
 	wait, cancel := context.WithTimeout(ctx, catalogWait)
 	defer cancel()
-	if n.Replicas.WaitApplied(wait, n.Catalog, req.CatalogIndex) != nil {
+	if m.Replicas.WaitApplied(wait, m.Catalog, req.CatalogIndex) != nil {
 		return proxy.Accepted{}, unavailable("The server that the transaction was routed to lags behind on database 'system'.")
 	}
-	state, _ := n.Catalog.State()
-	def, replica := state.ByID(req.Database), n.Replicas.Get(req.Database)
+	state, _ := m.Catalog.State()
+	def, replica := state.ByID(req.Database), m.Replicas.Get(req.Database)
 	if def.ID == "" {
 		return proxy.Accepted{}, unavailable("The database was dropped or replaced.")
 	}
-	if replica == nil || req.Secondary && def.Role(n.ID) != "secondary" {
+	if replica == nil || req.Secondary && def.Role(m.ID) != "secondary" {
 		return proxy.Accepted{}, notHosted(def.Name)
 	}
 	if err := replica.AwaitLoaded(ctx); err != nil {
 		return proxy.Accepted{}, err
 	}
 	s := &session{
-		n: n, proxied: true, origin: req,
-		user: &catalog.User{Name: req.User, ID: req.UserID}, // actAs checks it against the catalog
-		info: bolt.ConnInfo{
+		m: m, pinned: req.Secondary, strict: req.Strict,
+		principal: auth.Principal{Name: req.User, ID: req.UserID, Provider: auth.ProviderNative},
+		client: activity.Client{Origin: activity.Routed, Parent: req.Span, ConnInfo: bolt.ConnInfo{
 			ID: "routed-" + req.Connection, Client: req.Client, Server: req.Gateway,
 			RoutingContext: map[string]string{"region": req.Region},
-		},
+		}},
 	}
-	s.name.Store(&req.User)
 	return proxy.Accepted{Session: s, Database: def.Name, Leader: replica.LeaderHint()}, nil
 }

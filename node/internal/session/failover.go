@@ -9,18 +9,18 @@ import (
 )
 
 // FailoverTimeout returns how long the routing driver of a new connection should wait when this server is silent.
-func (n *Manager) FailoverTimeout(info bolt.ConnInfo) time.Duration {
+func (m *Manager) FailoverTimeout(info bolt.ConnInfo) time.Duration {
 	var servers []routing.Server
-	state, _ := n.Catalog.State()
+	state, _ := m.Catalog.State()
 	for _, s := range state.Servers {
 		servers = append(servers, routing.Server{Candidate: routing.Candidate{Address: s.Bolt, Region: s.Region}})
 	}
-	remote := len(servers) > 1 && routing.ClientOf(info.RoutingContext, servers, n.Config.Region).Region != n.Config.Region
+	remote := len(servers) > 1 && routing.ClientOf(info.RoutingContext, servers, m.Config.Region).Region != m.Config.Region
 	driver := ""
 	if info.BoltAgent != nil {
 		if product, _ := info.BoltAgent.Get("product"); product.Kind() == graph.KindString {
 			driver = product.AsString()
 		}
 	}
-	return n.Routing().ReceiveTimeout(remote, driver)
+	return m.Routing().ReceiveTimeout(remote, driver)
 }

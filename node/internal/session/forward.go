@@ -5,21 +5,26 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 
 	"graticule/bolt"
 	"graticule/commit"
 	"graticule/graph"
 	"graticule/internal/packstream"
+	"graticule/node/internal/activity"
+	"graticule/node/internal/auth"
+	"graticule/node/internal/contention"
 	"graticule/node/internal/failure"
+	"graticule/node/internal/gds"
 	"graticule/node/internal/observe"
 	"graticule/node/internal/peer"
-	"graticule/node/internal/replica"
+	"graticule/node/internal/txn"
 	"graticule/replication"
 	"graticule/status"
 	"graticule/transport"
 )
 
-// Forwarded is the outcome of a statement that ran at the leader for another server.
+// Forwarded is the leader's reply to the RPC "run", which carries one contended auto-commit update.
 type Forwarded struct {
 	Failure  *status.Error        `json:"failure,omitempty"`
 	Conflict bool                 `json:"conflict,omitempty"` // nothing was done; it may be tried again
@@ -30,127 +35,143 @@ type Forwarded struct {
 	Counters []byte               `json:"counters,omitempty"`
 }
 
-// errForwardLater means that the leader did not take the statement; nothing was done.
-var errForwardLater = errors.New("the leader did not take the statement")
+// Forward implements txn.Client.
+func (t *transaction) Forward(s txn.Statement) (txn.ForwardReply, error) {
+	// A profile describes the server that was asked, and projected graphs are here.
+	if t.pinned || s.Profiled() || gds.NeedsOf(s.Calls(), nil).Any() {
+		return txn.ForwardReply{}, txn.ErrNotForwarded
+	}
+	f, err := t.askLeader(graph.List([]graph.Value{
+		graph.String(s.Text), graph.MapOf(s.Params), graph.String(t.record.MetadataText(txn.IdempotencyKey)),
+		graph.String(t.Actor()),
+	}))
+	if err != nil {
+		return txn.ForwardReply{}, err
+	}
+	reply, err := f.decode()
+	if err != nil {
+		return reply, fmt.Errorf("the statement is committed, but its rows cannot be read: %w", err)
+	}
+	reply.Summary.Database, reply.Summary.Notifications = t.Database(), s.Notifications()
+	return reply, t.replica.AwaitOwn(t.scope.Context, f.Position.Index)
+}
 
-// forward has the leader run a statement. A server far away, whose commits are
-// always older than those of the leader's own clients, would otherwise lose
-// every race for a contended node.
-func (n *Manager) forward(d *replica.Replica, j *job) (*bufferedResult, error) {
-	if j.t.route.pinned {
-		return nil, errForwardLater
+func (t *transaction) askLeader(statement graph.Value) (f Forwarded, err error) {
+	m := t.session.m
+	leader := m.Replicas.LeaderOf(t.scope.Context, t.replica.Placement())
+	member, ok := m.Members.Topology().Member(leader)
+	if !ok || leader == m.ID {
+		return f, txn.ErrNotForwarded
 	}
-	leader := n.Replicas.LeaderOf(j.t.ctx, d.Placement())
-	m, ok := n.Members.Topology().Member(leader)
-	if !ok || leader == n.ID || j.prepared.Profiled() { // a profile tells of the server asked
-		return nil, errForwardLater
-	}
-	statement := graph.List([]graph.Value{graph.String(j.text), graph.MapOf(j.params), graph.String(j.t.token()), graph.String(j.t.Actor())})
-	ctx, span := n.Traces.Start(j.t.ctx, "tx.forward")
-	question, err := json.Marshal(peer.Request{Op: "run", Database: d.Def.ID, Payload: peer.Encoding.Append(nil, statement), Span: observe.SpanIDs(ctx)})
+	ctx, span := m.Traces.Start(t.scope.Context, "tx.forward")
+	request, err := json.Marshal(peer.Request{
+		Op: "run", Database: t.scope.Database.ID, Payload: peer.Encoding.Append(nil, statement), Span: observe.SpanIDs(ctx),
+	})
 	if err != nil {
 		span.End(err)
-		return nil, fmt.Errorf("encode statement: %w", err)
+		return f, fmt.Errorf("encode statement: %w", err)
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	defer d.WhileLeads(leader, cancel)()
-	answer, err := n.Peers.Ask(ctx, m.Cluster, leader, transport.Admin, nil, question)
+	defer t.replica.WhileLeads(leader, cancel)()
+	answer, err := m.Peers.Ask(ctx, member.Cluster, leader, transport.Admin, nil, request)
 	span.End(err)
-	if errors.Is(err, failure.ErrNotAsked) {
-		return nil, errForwardLater
-	}
-	var r peer.Reply
-	var f Forwarded
+	var reply peer.Reply
 	if err == nil {
-		err = json.Unmarshal(answer, &r)
+		err = json.Unmarshal(answer, &reply)
 	}
-	if err == nil && r.Error == "" {
-		err = json.Unmarshal(r.Value, &f)
+	if err == nil && reply.Error == "" {
+		err = json.Unmarshal(reply.Value, &f)
 	}
 	switch {
+	case errors.Is(err, failure.ErrNotAsked):
+		return f, txn.ErrNotForwarded
 	case err != nil: // it may have run
-		return nil, errors.Join(commit.ErrOutcomeUnknown, err)
-	case r.Error != "", f.Conflict:
-		return nil, errForwardLater
+		return f, errors.Join(commit.ErrOutcomeUnknown, err)
+	case reply.Error != "", f.Conflict:
+		return f, txn.ErrNotForwarded
 	case f.Failure != nil:
-		return nil, f.Failure
+		return f, f.Failure
 	}
-	j.t.position = f.Position
-	rows := packstream.Decoder{B: f.Rows, UTC: true, Servers: true}
-	out := &bufferedResult{}
-	for _, row := range rows.Value().AsList() {
-		out.rows = append(out.rows, row.AsList())
-	}
-	out.summary = bolt.Summary{Type: f.Type, Database: d.Def.Name, HasRows: len(out.rows) > 0, Notifications: j.prepared.Notifications()}
-	if len(f.Counters) > 0 {
-		counters := packstream.Decoder{B: f.Counters, UTC: true}
-		out.summary.Counters = counters.Map()
-		rows.Err = errors.Join(rows.Err, counters.Err)
-	}
-	if rows.Err != nil {
-		return nil, fmt.Errorf("the statement is committed, but its rows cannot be read: %w", rows.Err)
-	}
-	if err := d.AwaitOwn(j.t.ctx, f.Position.Index); err != nil {
-		return nil, err
-	}
-	out.summary.Bookmark = j.t.bookmark()
-	return out, nil
+	return f, nil
 }
 
-// RunFor runs a statement for another server, in the lane of this leader.
-func (n *Manager) RunFor(ctx context.Context, req peer.Request) (any, error) {
-	ctx, span := n.Traces.Start(observe.WithSpan(ctx, req.Span), "tx.run")
-	defer span.End(nil) // unless the transaction has ended it
-	d := n.Replicas.Get(req.Database)
-	if d == nil || !d.LeadsHere() {
+func (f *Forwarded) decode() (txn.ForwardReply, error) {
+	reply := txn.ForwardReply{Position: f.Position}
+	rows := packstream.Decoder{B: f.Rows, UTC: true, Servers: true}
+	for _, row := range rows.Value().AsList() {
+		reply.Rows = append(reply.Rows, row.AsList())
+	}
+	reply.Summary = bolt.Summary{Type: f.Type, HasRows: len(reply.Rows) > 0}
+	counters := packstream.Decoder{B: f.Counters, UTC: true}
+	if len(f.Counters) > 0 {
+		reply.Summary.Counters = counters.Map()
+	}
+	return reply, errors.Join(rows.Err, counters.Err)
+}
+
+// RunFor answers the RPC "run" on the leader.
+func (m *Manager) RunFor(ctx context.Context, req peer.Request) (any, error) {
+	r := m.Replicas.Get(req.Database)
+	if r == nil || !r.LeadsHere() {
 		return nil, commit.ErrNotLeader
 	}
 	in := packstream.Decoder{B: req.Payload, UTC: true, Servers: true}
-	statement := in.Value().AsList()
-	if in.Err != nil || len(statement) < 3 || len(statement) > 4 || statement[0].Kind() != graph.KindString || statement[1].Kind() != graph.KindMap || statement[2].Kind() != graph.KindString {
+	fields := in.Value().AsList() // text, parameters, idempotency key and, from all but the first servers, the user
+	if in.Err != nil || len(fields) < 3 || len(fields) > 4 ||
+		fields[0].Kind() != graph.KindString || fields[1].Kind() != graph.KindMap || fields[2].Kind() != graph.KindString {
 		return nil, errors.New("the statement cannot be read")
 	}
-	cfg := bolt.TxConfig{Database: d.Def.Name}
-	if token := statement[2].AsString(); token != "" {
+	cfg := bolt.TxConfig{Database: r.Def.Name}
+	if fields[2].AsString() != "" {
 		cfg.Metadata = graph.NewMap(1)
-		cfg.Metadata.Put(tokenKey, graph.String(token))
+		cfg.Metadata.Put(txn.IdempotencyKey, fields[2])
 	}
-	s := &session{n: n, oneReply: true}
-	if len(statement) == 4 && statement[3].Kind() == graph.KindString && statement[3].AsString() != "" {
-		state, _ := n.Catalog.State()
-		if s.user = state.Users[statement[3].AsString()]; s.user == nil { // this server's catalog is behind, or the user is gone
+	s := &session{m: m, client: activity.Client{Origin: activity.Forwarded, Parent: req.Span}}
+	if len(fields) == 4 && fields[3].Kind() == graph.KindString && fields[3].AsString() != "" {
+		state, _ := m.Catalog.State()
+		user := state.Users[fields[3].AsString()]
+		if user == nil { // this server's catalog is behind, or the user is gone
 			return Forwarded{Conflict: true}, nil
 		}
+		s.principal = auth.PrincipalOf(user)
 	}
-	state, _ := n.Catalog.State()
-	p, err := n.prepare(span, statement[0].AsString(), state.ByID(d.Def.ID))
-	if err != nil {
-		return Forwarded{Failure: failure.Of(err)}, nil
-	}
-	t, err := s.begin(ctx, cfg, rootSpan{Span: span})
-	if err != nil {
-		return Forwarded{Failure: failure.Of(err)}, nil
-	}
-	u, err := t.update(p, statement[0].AsString(), statement[1].AsMap())
-	if err == nil {
-		defer func() { _ = u.Close(ctx) }()
-		err = u.advance(-1)
-	}
+	f, err := s.runForwarded(ctx, cfg, fields[0].AsString(), fields[1].AsMap())
 	switch {
-	case retryable(err), errors.Is(err, errLargeReply), errors.Is(err, commit.ErrNotLeader), errors.Is(err, failure.ErrNoLeader):
+	case contention.CauseOf(err).Retryable(), errors.Is(err, txn.ErrLargeReply):
+		return Forwarded{Conflict: true}, nil
+	case errors.Is(err, commit.ErrOutcomeUnknown): // whatever it wraps
+		return Forwarded{Failure: failure.Of(err)}, nil
+	case errors.Is(err, commit.ErrNotLeader), errors.Is(err, failure.ErrNoLeader):
 		return Forwarded{Conflict: true}, nil
 	case err != nil:
 		return Forwarded{Failure: failure.Of(err)}, nil
 	}
-	r := u.result
-	rows := make([]graph.Value, len(r.rows))
-	for i, row := range r.rows {
-		rows[i] = graph.List(row)
+	return f, nil
+}
+
+func (s *session) runForwarded(ctx context.Context, cfg bolt.TxConfig, text string, params *graph.Map) (Forwarded, error) {
+	t := s.newTransaction(ctx, cfg, txn.AutoCommit)
+	r, err := t.Run(ctx, text, params)
+	if err != nil {
+		return Forwarded{}, err
 	}
-	out := Forwarded{Position: t.position, Type: r.summary.Type, Columns: p.Columns(), Rows: peer.Encoding.Append(nil, graph.List(rows))}
-	if r.summary.Counters != nil {
-		out.Counters = peer.Encoding.AppendMap(nil, r.summary.Counters)
+	defer func() { _ = r.Close(ctx) }()
+	var rows []graph.Value
+	_, err = r.Fetch(ctx, -1, func(row []graph.Value) error {
+		rows = append(rows, graph.List(slices.Clone(row)))
+		return nil
+	})
+	if err != nil {
+		return Forwarded{}, err
 	}
-	return out, nil
+	sum := r.Summary()
+	f := Forwarded{Type: sum.Type, Columns: r.Columns(), Rows: peer.Encoding.Append(nil, graph.List(rows))}
+	if t.local != nil {
+		f.Position = t.local.Position()
+	}
+	if sum.Counters != nil {
+		f.Counters = peer.Encoding.AppendMap(nil, sum.Counters)
+	}
+	return f, nil
 }

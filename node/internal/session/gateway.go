@@ -1,19 +1,22 @@
 package session
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"graticule/bolt"
-	"graticule/cypher"
-	"graticule/graph"
+	"graticule/catalog"
+	"graticule/node/internal/activity"
 	"graticule/node/internal/failure"
 	"graticule/node/internal/observe"
 	"graticule/node/internal/peer"
+	"graticule/node/internal/peerauth"
 	"graticule/node/internal/proxy"
+	"graticule/node/internal/txn"
+	"graticule/replication"
+	"graticule/routing"
 	"graticule/status"
 	"graticule/transport"
 )
@@ -46,121 +49,130 @@ func (g *gateway) suspects(server string) bool {
 	return ok && time.Since(at.(time.Time)) < suspectFor
 }
 
-// connect opens the transaction's stream to another server.
-func (t *tx) connect(server string, lastResort bool) error {
-	n := t.n
-	topology := n.Members.Topology()
+// routesOnServer reports whether the client reached this server by chance, not by a routing table or a bolt:// address.
+func (s *session) routesOnServer() bool {
+	route := s.client.RoutingContext
+	return (route != nil || s.client.Protocol == "http") && s.m.Routing().RoutesOnServer(route["address"]) && s.m.Proxies()
+}
+
+// Proxies reports whether this server can run transactions on others.
+func (m *Manager) Proxies() bool { return m.proxyObstacle() == "" }
+
+func (m *Manager) proxyObstacle() string {
+	switch state, _ := m.Catalog.State(); {
+	case m.Routing().NoServerSide:
+		return "dbms.routing.enabled is false"
+	case !peerauth.Enabled(state, m.ID) || m.Dropped.Load():
+		return "this server is not enabled"
+	case state.Level() < replication.Level2:
+		return "the cluster is not at format level 2 yet"
+	}
+	return ""
+}
+
+func (t *transaction) mayProxy() error {
+	m := t.session.m
+	switch obstacle := m.proxyObstacle(); {
+	case t.session.client.Origin != activity.Direct:
+		return notHosted(t.Database())
+	case obstacle == "":
+		return nil
+	case m.Replicas.Get(t.scope.Database.ID) != nil:
+		return unavailable("The statement must run on another server, but server-side routing is off: %s.", obstacle)
+	default:
+		return unavailable("Database '%s' has no copy on this server. Use a neo4j:// address, so that the driver finds "+
+			"one. Server-side routing is off: %s.", t.Database(), obstacle)
+	}
+}
+
+// executors returns the servers that may run the transaction, best first.
+func (t *transaction) executors() []string {
+	m := t.session.m
+	client := routing.Client{Region: m.Config.Region, Policy: t.session.client.RoutingContext["policy"], Pinned: t.pinned}
+	return m.Routing().Executors(m.replicasOf(t.scope.Database), client, m.ID, t.config.Read, m.gateway.turn.Add(1))
+}
+
+// replicasOf is servers with what this server knows sooner than gossip.
+func (m *Manager) replicasOf(def *catalog.Database) []routing.Server {
+	own, leader := m.Replicas.Get(def.ID), m.gateway.leaderOf(def.ID)
+	if own != nil {
+		leader = cmp.Or(own.LeaderHint(), leader)
+	}
+	servers := m.servers(def)
+	for i := range servers {
+		s := &servers[i]
+		s.Leader = s.ID == leader && s.Role == "primary"
+		if s.ID == m.ID {
+			s.Alive, s.Behind = own != nil, own != nil && own.Lagging()
+		} else if m.gateway.suspects(s.ID) {
+			s.Behind = true
+		}
+	}
+	return servers
+}
+
+// connect makes another server the transaction's remote participant.
+func (t *transaction) connect(server string, lastResort bool) error {
+	m := t.session.m
+	topology := m.Members.Topology()
 	member, _ := topology.Member(server)
 	name := server
-	if state, _ := n.Catalog.State(); state.Servers[server] != nil {
+	if state, _ := m.Catalog.State(); state.Servers[server] != nil {
 		name = state.Servers[server].Name
 	}
-	rtt, _ := topology.RTT(n.ID, server)
+	rtt, _ := topology.RTT(m.ID, server)
 	timeout := dialTimeout + 3*rtt
 	if lastResort {
 		timeout = peer.CallTimeout
 	}
-	ctx, cancel := context.WithTimeout(t.ctx, timeout)
+	ctx, cancel := context.WithTimeout(t.scope.Context, timeout)
 	defer cancel()
-	conn, err := n.Network.Dial(ctx, member.Cluster, server, transport.Query, nil)
+	conn, err := m.Network.Dial(ctx, member.Cluster, server, transport.Query, nil)
 	if err != nil {
-		if t.ctx.Err() == nil {
-			n.gateway.suspect(server)
+		if t.scope.Context.Err() == nil {
+			m.gateway.suspect(server)
 		}
 		return proxy.Unreachable(name, err)
 	}
-	executor := proxy.Executor{Conn: conn, Name: name, Reserve: n.Memory.Room, Lost: func() { n.gateway.suspect(server) }}
-	t.route.remote = proxy.NewTransaction(t.ctx, executor, t.proxyRequest())
-	t.routedTo.Store(&name)
-	t.span.Text("graticule.routed_to", name)
+	executor := proxy.Executor{Conn: conn, Name: name, Reserve: m.Memory.Room, Lost: func() { m.gateway.suspect(server) }}
+	t.remote = txn.NewRemote(&t.scope, executor, t.proxyRequest())
+	t.record.RouteTo(name)
 	return nil
 }
 
-func (t *tx) proxyRequest() proxy.Request {
-	s := t.s
+func (t *transaction) proxyRequest() proxy.Request {
+	s, cfg := t.session, &t.config
 	req := proxy.Request{
-		Database: t.def.ID, CatalogIndex: t.n.Catalog.Applied().Index,
-		User: s.user.Name, UserID: s.user.ID, Impersonated: t.cfg.ImpersonatedUser,
-		Explicit: t.explicit(), Read: t.cfg.Read, Secondary: t.route.pinned,
-		Strict:    t.route.pinned || s.info.RoutingContext["region"] == "",
-		Bookmarks: t.cfg.Bookmarks, Metadata: proxy.Map{Values: t.cfg.Metadata},
-		Connection: s.info.ID, Client: s.info.Client, Gateway: s.info.Server, Region: s.region(),
-		Span: observe.SpanIDs(t.ctx),
+		Database: t.scope.Database.ID, CatalogIndex: s.m.Catalog.Applied().Index,
+		User: s.principal.Name, UserID: s.principal.ID, Impersonated: cfg.ImpersonatedUser,
+		Explicit: t.scope.Mode != txn.AutoCommit, Read: cfg.Read, Secondary: t.pinned,
+		Implicit:  t.scope.Mode == txn.Implicit && s.m.FormatLevel() >= replication.Level3,
+		Strict:    t.pinned || s.client.RoutingContext["region"] == "",
+		Bookmarks: cfg.Bookmarks, Metadata: proxy.Map{Values: t.record.Metadata()},
+		Connection: s.client.ID, Client: s.client.Client, Gateway: s.client.Server, Region: s.region(),
+		Span: observe.SpanIDs(t.scope.Context),
 	}
-	if t.cfg.HasTimeout {
-		req.Timeout = new(t.cfg.Timeout)
+	if cfg.HasTimeout {
+		req.Timeout = new(cfg.Timeout)
 	}
 	return req
 }
 
-func (t *tx) explicit() bool { return t.draft != nil }
-
-// runRemote runs a statement on the server that the transaction is connected to.
-func (t *tx) runRemote(p *cypher.Prepared, text string, params *graph.Map) (bolt.Result, error) {
-	effect := proxy.Reads
-	switch {
-	case p.Batches(), p.Alone():
-		effect = proxy.CommitsItself
-	case p.Writes() && !p.Explain():
-		effect = proxy.Writes
+func (t *transaction) runRemote(s txn.Statement) (txn.Result, error) {
+	m, database := t.session.m, t.scope.Database.ID
+	r, err := t.remote.Run(s)
+	if leader := t.remote.Leader(); leader != "" && leader != m.gateway.leaderOf(database) {
+		m.gateway.leaders.Store(database, leader)
 	}
-	running := &statement{id: t.n.queries.Add(1), text: text, params: params, began: time.Now()}
-	t.current.Store(running)
-	r, err := t.route.remote.Run(text, params, effect)
-	if leader := t.route.remote.Leader(); leader != "" && leader != t.n.gateway.leaderOf(t.def.ID) {
-		t.n.gateway.leaders.Store(t.def.ID, leader)
+	if err == nil {
+		m.Metrics.Routed.Inc()
 	}
-	if err != nil {
-		t.noteRemote(err)
-		if !errors.Is(err, proxy.ErrNotStarted) {
-			t.count(p, time.Since(running.began), 0, true)
-		}
-		return nil, err
-	}
-	t.n.Metrics.Routed.Inc()
-	return &remoteResult{Result: r, t: t, prepared: p, statement: running}, nil
+	return r, err
 }
 
-// noteRemote steers the client's retry away from an executor that is cut off from the leader.
-func (t *tx) noteRemote(err error) {
-	if failure.Of(err).Code == status.LeaderSwitch {
-		t.n.gateway.suspect(t.route.server)
+// noteRemoteFailure steers the client's retry away from an executor that is cut off from the leader.
+func (t *transaction) noteRemoteFailure(err error) {
+	if t.remote != nil && failure.Of(err).Code == status.LeaderSwitch {
+		t.session.m.gateway.suspect(t.server)
 	}
-}
-
-func (t *tx) failsRemotely(err error) error {
-	if err != nil {
-		t.noteRemote(err)
-	}
-	return t.fails(err)
-}
-
-// remoteResult is the bolt.Result of a statement on another server.
-type remoteResult struct {
-	*proxy.Result
-	t         *tx
-	prepared  *cypher.Prepared
-	statement *statement
-	rows      int64
-}
-
-func (r *remoteResult) Database() string   { return r.t.def.Name }
-func (r *remoteResult) DatabaseID() string { return r.t.def.ID }
-
-func (r *remoteResult) Fetch(_ context.Context, limit int64, emit func([]graph.Value) error) (bool, error) {
-	more, err := r.Result.Fetch(limit, func(row []graph.Value) error { r.rows++; return emit(row) })
-	return more, r.t.failsRemotely(err)
-}
-
-func (r *remoteResult) Discard(context.Context) error { return r.t.failsRemotely(r.Result.Discard()) }
-
-func (r *remoteResult) Close(context.Context) error {
-	r.Result.Close()
-	if r.statement.ended.CompareAndSwap(0, time.Now().UnixNano()) {
-		r.t.count(r.prepared, time.Since(r.statement.began), r.rows, r.t.failure != nil)
-	}
-	if !r.t.explicit() {
-		r.t.end()
-	}
-	return nil
 }

@@ -5,17 +5,17 @@ import (
 	"graticule/status"
 )
 
-// sort is what a statement is among those of one transaction, as errors name it.
-type sort string
+// statementType is what a statement is among those of one transaction, as errors name it.
+type statementType string
 
 const (
-	readQuery  sort = "Read query"
-	writeQuery sort = "Write query"
-	schemaWork sort = "Schema modification"
-	adminWork  sort = "Administration command"
+	readQuery  statementType = "Read query"
+	writeQuery statementType = "Write query"
+	schemaWork statementType = "Schema modification"
+	adminWork  statementType = "Administration command"
 )
 
-func sortOf(p *cypher.Prepared) sort {
+func typeOf(p *cypher.Prepared) statementType {
 	switch {
 	case p.Administers():
 		return adminWork
@@ -29,7 +29,7 @@ func sortOf(p *cypher.Prepared) sort {
 
 // combine tells what a transaction is after a statement; ok=false when the two do not
 // go together: reads go with writes or with schema changes, administration with itself.
-func combine(before, now sort) (after sort, ok bool) {
+func combine(before, now statementType) (after statementType, ok bool) {
 	switch {
 	case before == "" || before == now:
 		return now, true
@@ -41,15 +41,15 @@ func combine(before, now sort) (after sort, ok bool) {
 	return before, now == readQuery
 }
 
-// admit refuses a statement that cannot stand in one transaction with those before it.
-func (t *tx) admit(p *cypher.Prepared) error {
-	now := sortOf(p)
-	after, ok := combine(t.sort, now)
+// checkMixing refuses a statement that cannot stand in one transaction with those before it.
+func (t *transaction) checkMixing(p *cypher.Prepared) error {
+	now := typeOf(p)
+	after, ok := combine(t.statements, now)
 	if !ok {
-		e := status.New(status.ForbiddenDueToTxType, "25N01", "Tried to execute %s after executing %s", now, t.sort)
+		e := status.New(status.ForbiddenDueToTxType, "25N01", "Tried to execute %s after executing %s", now, t.statements)
 		return e.Explained("Failed to execute the query '" + excerpt(p.Source()) + "' due to conflicting statement types (read query, write query, schema modification, or administration command). To execute queries in the same transaction, they must be either of the same type, or be a combination of schema modifications and read commands.")
 	}
-	t.sort = after
+	t.statements = after
 	return nil
 }
 

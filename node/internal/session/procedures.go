@@ -1,19 +1,17 @@
 package session
 
 import (
-	"context"
 	"strings"
 	"time"
 
 	"graticule/cypher/exec"
 	"graticule/graph"
-	"graticule/graphstore"
 	"graticule/node/internal/local"
 	"graticule/status"
 )
 
 // Procedures are those that need a session, together with more.
-func (n *Manager) Procedures(more ...[]*exec.Procedure) exec.Procedures {
+func (m *Manager) Procedures(more ...[]*exec.Procedure) exec.Procedures {
 	row := func(vs ...graph.Value) [][]graph.Value { return [][]graph.Value{vs} }
 	s := graph.String
 	out := exec.Procedures{
@@ -23,7 +21,7 @@ func (n *Manager) Procedures(more ...[]*exec.Procedure) exec.Procedures {
 			}},
 		"dbms.showcurrentuser": {Name: "dbms.showCurrentUser", Signature: "dbms.showCurrentUser() :: (username :: STRING, roles :: LIST<STRING>, flags :: LIST<STRING>)", Description: "Show the current user.", Mode: "DBMS", System: true, Outputs: []string{"username", "roles", "flags"},
 			Call: func(c *exec.ProcedureContext, _ []graph.Value) ([][]graph.Value, error) {
-				return row(s(c.Server.(*tx).username()), graph.Strings(c.Server.(*tx).roleNames()), graph.List(nil)), nil
+				return row(s(callerOf(c).record.User()), graph.Strings(callerOf(c).roleNames()), graph.List(nil)), nil
 			}},
 		"dbms.licenseagreementdetails": {Name: "dbms.licenseAgreementDetails", Signature: "dbms.licenseAgreementDetails() :: (status :: STRING, daysLeftOnTrial :: INTEGER, totalTrialDays :: INTEGER)", Description: "Returns details about the license.", Mode: "DBMS", System: true, Hidden: true, Outputs: []string{"status", "daysLeftOnTrial", "totalTrialDays"},
 			Call: func(*exec.ProcedureContext, []graph.Value) ([][]graph.Value, error) {
@@ -31,26 +29,26 @@ func (n *Manager) Procedures(more ...[]*exec.Procedure) exec.Procedures {
 			}},
 		"db.info": {Name: "db.info", Signature: "db.info() :: (id :: STRING, name :: STRING, creationDate :: STRING)", Description: "Provides information regarding the database.", Mode: "READ", System: true, Outputs: []string{"id", "name", "creationDate"},
 			Call: func(c *exec.ProcedureContext, _ []graph.Value) ([][]graph.Value, error) {
-				d := c.Server.(*tx).def
+				d := callerOf(c).scope.Database
 				return row(s(d.ID), s(d.Name), s(time.Unix(0, d.Created).UTC().Format(time.RFC3339))), nil
 			}},
 		"tx.getmetadata": {Name: "tx.getMetaData", Signature: "tx.getMetaData() :: (metadata :: MAP)", Description: "Provides attached transaction metadata.", Mode: "DBMS", System: true, Outputs: []string{"metadata"},
 			Call: func(c *exec.ProcedureContext, _ []graph.Value) ([][]graph.Value, error) {
-				return row(graph.MapOf(c.Server.(*tx).cfg.Metadata)), nil
+				return row(graph.MapOf(callerOf(c).record.Metadata())), nil
 			}},
 		"tx.setmetadata": {Name: "tx.setMetaData", Signature: "tx.setMetaData(data :: MAP)", Description: "Attaches a map of data to the transaction.", Mode: "DBMS", Inputs: []string{"data"},
 			Call: func(c *exec.ProcedureContext, a []graph.Value) ([][]graph.Value, error) {
 				if a[0].Kind() != graph.KindMap {
 					return nil, status.New(status.TypeError, "22N01", "tx.setMetaData() expects a MAP.")
 				}
-				c.Server.(*tx).cfg.Metadata = a[0].AsMap()
+				callerOf(c).record.SetMetadata(a[0].AsMap())
 				return nil, nil
 			}},
 		"dbms.routing.getroutingtable": {Name: "dbms.routing.getRoutingTable", Signature: "dbms.routing.getRoutingTable(context :: MAP, database = null :: STRING) :: (ttl :: INTEGER, servers :: LIST<MAP>)", Description: "Returns the routing table of a database.", Mode: "DBMS", System: true,
-			Inputs: []string{"context", "database"}, Optional: 1, Outputs: []string{"ttl", "servers"}, Call: n.routingProcedure},
+			Inputs: []string{"context", "database"}, Optional: 1, Outputs: []string{"ttl", "servers"}, Call: m.routingProcedure},
 	}
-	routing := exec.Declare("DBMS", "dbms.cluster.routing.getRoutingTable(context :: MAP, database = null :: STRING) :: (ttl :: INTEGER, servers :: LIST<MAP>)", "Returns the routing table of a database.", n.routingProcedure).OnSystem()
-	for _, list := range append(more, n.connectionProcedures(), n.lockProcedures(), []*exec.Procedure{routing, n.roleProcedure()}) {
+	routing := exec.Declare("DBMS", "dbms.cluster.routing.getRoutingTable(context :: MAP, database = null :: STRING) :: (ttl :: INTEGER, servers :: LIST<MAP>)", "Returns the routing table of a database.", m.routingProcedure).OnSystem()
+	for _, list := range append(more, m.connectionProcedures(), m.lockProcedures(), []*exec.Procedure{routing, m.roleProcedure()}) {
 		for _, p := range list {
 			out[strings.ToLower(p.Name)] = p
 		}
@@ -58,13 +56,13 @@ func (n *Manager) Procedures(more ...[]*exec.Procedure) exec.Procedures {
 	return out
 }
 
-func (n *Manager) routingProcedure(c *exec.ProcedureContext, a []graph.Value) ([][]graph.Value, error) {
-	t := c.Server.(*tx)
+func (m *Manager) routingProcedure(c *exec.ProcedureContext, a []graph.Value) ([][]graph.Value, error) {
+	t := callerOf(c)
 	database := ""
 	if len(a) > 1 && a[1].Kind() == graph.KindString {
 		database = a[1].AsString()
 	}
-	def, err := n.Auth.VisibleDatabase(database, t.grants)
+	def, err := m.Auth.VisibleDatabase(database, t.Grants())
 	if err != nil {
 		return nil, err
 	}
@@ -76,7 +74,7 @@ func (n *Manager) routingProcedure(c *exec.ProcedureContext, a []graph.Value) ([
 			}
 		}
 	}
-	table, err := n.routingTable(t.ctx, def, context)
+	table, err := m.routingTable(t.scope.Context, def, context)
 	if err != nil {
 		return nil, err
 	}
@@ -85,24 +83,10 @@ func (n *Manager) routingProcedure(c *exec.ProcedureContext, a []graph.Value) ([
 		role  string
 		addrs []string
 	}{{"WRITE", table.Write}, {"READ", table.Read}, {"ROUTE", table.Route}} {
-		m := graph.NewMap(2)
-		m.Put("addresses", graph.Strings(g.addrs))
-		m.Put("role", graph.String(g.role))
-		servers = append(servers, graph.MapOf(m))
+		entry := graph.NewMap(2)
+		entry.Put("addresses", graph.Strings(g.addrs))
+		entry.Put("role", graph.String(g.role))
+		servers = append(servers, graph.MapOf(entry))
 	}
 	return [][]graph.Value{{graph.Int(int64(table.TTL / time.Second)), graph.List(servers)}}, nil
-}
-
-// emptyGraph is the graph of the system database: none.
-func (n *Manager) emptyGraph() exec.Graph {
-	store, err := n.void()
-	if err != nil {
-		n.Log.Error("open the empty graph", "error", err)
-		return nil
-	}
-	tx, err := store.Begin(context.Background(), graphstore.TxConfig{})
-	if err != nil {
-		return nil
-	}
-	return tx
 }

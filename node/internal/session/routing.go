@@ -20,21 +20,21 @@ import (
 
 // Route makes the routing table for a driver.
 func (s *session) Route(ctx context.Context, req bolt.RouteRequest) (bolt.RoutingTable, error) {
-	if _, err := s.n.catchUp(ctx, req.Bookmarks); err != nil {
+	if _, err := s.m.catchUp(ctx, req.Bookmarks); err != nil {
 		return bolt.RoutingTable{}, err
 	}
-	acting, err := s.actAs(req.ImpersonatedUser)
+	acting, err := s.privileges(req.ImpersonatedUser)
 	if err != nil {
 		return bolt.RoutingTable{}, err
 	}
-	def, err := s.n.Auth.VisibleDatabase(req.Database, acting)
+	def, err := s.m.Auth.VisibleDatabase(req.Database, acting)
 	if err != nil {
 		return bolt.RoutingTable{}, err
 	}
 	// A database that was just made, or lost its leader, has one in a moment.
 	until := time.Now().Add(local.ElectionPatience)
 	for {
-		t, err := s.n.routingTable(ctx, def, req.Context)
+		t, err := s.m.routingTable(ctx, def, req.Context)
 		if err != nil || len(t.Write) > 0 || time.Now().After(until) {
 			return t, err
 		}
@@ -44,38 +44,38 @@ func (s *session) Route(ctx context.Context, req bolt.RouteRequest) (bolt.Routin
 	}
 }
 
-func (n *Manager) routingTable(ctx context.Context, def *catalog.Database, context map[string]string) (bolt.RoutingTable, error) {
-	cfg := n.Routing()
+func (m *Manager) routingTable(ctx context.Context, def *catalog.Database, context map[string]string) (bolt.RoutingTable, error) {
+	cfg := m.Routing()
 	var table routing.Table
-	if cfg.RoutesOnServer(context["address"]) && n.Proxies() {
-		table = routing.SingleAddress(cmp.Or(context["address"], n.Members.Topology().Self().Bolt))
+	if cfg.RoutesOnServer(context["address"]) && m.Proxies() {
+		table = routing.SingleAddress(cmp.Or(context["address"], m.Members.Topology().Self().Bolt))
 	} else {
-		table = n.fullTable(ctx, cfg, def, context)
+		table = m.fullTable(ctx, cfg, def, context)
 	}
 	return bolt.RoutingTable{TTL: cfg.TTLOf(table), Database: def.Name, Route: table.Route, Read: table.Read, Write: table.Write}, nil
 }
 
 // fullTable is the table of a driver that does its own routing.
-func (n *Manager) fullTable(ctx context.Context, cfg *routing.Config, def *catalog.Database, context map[string]string) routing.Table {
-	leader, direct := n.findLeader(ctx, def)
-	servers := n.servers(def)
+func (m *Manager) fullTable(ctx context.Context, cfg *routing.Config, def *catalog.Database, context map[string]string) routing.Table {
+	leader, direct := m.findLeader(ctx, def)
+	servers := m.servers(def)
 	for i := range servers {
 		if s := &servers[i]; s.ID == leader {
 			s.Alive, s.Leader = true, true
 		}
 	}
-	client := routing.ClientOf(context, servers, n.Config.Region)
+	client := routing.ClientOf(context, servers, m.Config.Region)
 	if def.ID == local.SystemGroup {
 		if client.Pinned { // it has no secondaries, and no graph to keep off the primaries
 			client.Pinned, client.Policy = false, ""
 		}
 		return cfg.Table(servers, client)
 	}
-	client.Pinned = client.Pinned && n.FormatLevel() >= replication.Level2
+	client.Pinned = client.Pinned && m.FormatLevel() >= replication.Level2
 	table := cfg.Table(servers, client)
 	if client.Pinned {
 		if len(table.Read) == 0 { // drivers hide why a table is unusable; this server's answer to a statement says it
-			self := []string{n.Members.Topology().Self().Bolt}
+			self := []string{m.Members.Topology().Self().Bolt}
 			table.Read, table.Write, table.Healthy = self, self, false
 		}
 		return table
@@ -84,8 +84,8 @@ func (n *Manager) fullTable(ctx context.Context, cfg *routing.Config, def *catal
 		return client.LocalWrites && slices.Contains(table.Write, s.Address) && s.ID != leader
 	}); i >= 0 {
 		// The client's own region passes its writes on, unless it is cut off from the leader.
-		if servers[i].ID != n.ID {
-			direct = n.Replicas.ReachedFrom(ctx, servers[i].ID, def) == leader
+		if servers[i].ID != m.ID {
+			direct = m.Replicas.ReachedFrom(ctx, servers[i].ID, def) == leader
 		}
 		if !direct {
 			client.LocalWrites = false
@@ -97,19 +97,19 @@ func (n *Manager) fullTable(ctx context.Context, cfg *routing.Config, def *catal
 }
 
 // findLeader returns the server that takes a database's writes, "" if none does, and whether this server reaches it.
-func (n *Manager) findLeader(ctx context.Context, def *catalog.Database) (leader string, direct bool) {
+func (m *Manager) findLeader(ctx context.Context, def *catalog.Database) (leader string, direct bool) {
 	if def.ID != local.SystemGroup {
-		if leader = n.Replicas.ReachedLeader(ctx, def); leader != "" {
+		if leader = m.Replicas.ReachedLeader(ctx, def); leader != "" {
 			return leader, true
 		}
-		return n.Replicas.OthersLeader(ctx, def), false
+		return m.Replicas.OthersLeader(ctx, def), false
 	}
-	if g := n.System.Group(); g != nil {
+	if g := m.System.Group(); g != nil {
 		leader, _ = g.Leader()
 		return leader, true
 	}
-	state, _ := n.Catalog.State()
-	for _, id := range append([]string{n.ID}, n.System.LeaderCandidates()...) {
+	state, _ := m.Catalog.State()
+	for _, id := range append([]string{m.ID}, m.System.LeaderCandidates()...) {
 		if peerauth.Enabled(state, id) { // any enabled server passes changes on
 			return id, true
 		}
@@ -118,25 +118,25 @@ func (n *Manager) findLeader(ctx context.Context, def *catalog.Database) (leader
 }
 
 // servers describes the cluster for one database by the catalog and gossip, without its leader.
-func (n *Manager) servers(def *catalog.Database) []routing.Server {
-	state, _ := n.Catalog.State()
-	t := n.Members.Topology()
+func (m *Manager) servers(def *catalog.Database) []routing.Server {
+	state, _ := m.Catalog.State()
+	t := m.Members.Topology()
 	all := make([]routing.Server, 0, len(state.Servers))
 	for _, srv := range state.Roster() {
-		m, _ := t.Member(srv.ID)
+		member, _ := t.Member(srv.ID)
 		c := routing.Candidate{ID: srv.ID, Address: srv.Bolt, Region: srv.Region, Role: def.Role(srv.ID)}
 		if def.ID == local.SystemGroup && peerauth.Enabled(state, srv.ID) {
 			c.Role = "primary"
 		}
-		c.Alive = srv.ID == n.ID || m.State == region.Alive
-		c.Behind = c.Role != "" && replica.IsBehind(m, def.ID)
-		c.RTT, _ = t.RTT(n.ID, srv.ID)
+		c.Alive = srv.ID == m.ID || member.State == region.Alive
+		c.Behind = c.Role != "" && replica.IsBehind(member, def.ID)
+		c.RTT, _ = t.RTT(m.ID, srv.ID)
 		all = append(all, routing.Server{Candidate: c, Tags: srv.Tags})
 	}
 	return all
 }
 
-func (n *Manager) roleProcedure() *exec.Procedure {
+func (m *Manager) roleProcedure() *exec.Procedure {
 	const description = "The role of this server for a database: LEADER, FOLLOWER, READ_REPLICA or, without a replica, UNKNOWN."
 	return exec.Declare("DBMS", "dbms.cluster.role(database :: STRING) :: (role :: STRING)", description,
 		func(c *exec.ProcedureContext, a []graph.Value) ([][]graph.Value, error) {
@@ -144,18 +144,18 @@ func (n *Manager) roleProcedure() *exec.Procedure {
 			if a[0].Kind() == graph.KindString {
 				name = a[0].AsString()
 			}
-			def, err := n.Auth.VisibleDatabase(name, c.Server.(*tx).grants)
+			def, err := m.Auth.VisibleDatabase(name, callerOf(c).Grants())
 			if err != nil {
 				return nil, err
 			}
-			return [][]graph.Value{{graph.String(n.roleFor(def))}}, nil
+			return [][]graph.Value{{graph.String(m.roleFor(def))}}, nil
 		}).OnSystem()
 }
 
-func (n *Manager) roleFor(def *catalog.Database) string {
-	group := n.System.Group()
+func (m *Manager) roleFor(def *catalog.Database) string {
+	group := m.System.Group()
 	if def.ID != local.SystemGroup {
-		own := n.Replicas.Get(def.ID)
+		own := m.Replicas.Get(def.ID)
 		if own == nil {
 			return "UNKNOWN"
 		}

@@ -1,4 +1,4 @@
-package session
+package txn
 
 import (
 	"context"
@@ -20,23 +20,23 @@ func TestStatementsOfAnUnknownOutcomeRunOnce(t *testing.T) {
 		runs    int
 	}{{commit.ErrOutcomeUnknown, 1}, {failure.ErrNoLeader, 1}, {commit.ErrNotLeader, 1}, {failure.ErrNoAnswer, 1}, {wrong, 4}} {
 		runs := 0
-		l := lane{commit: func(batch []*job) error {
+		l := queue{commit: func(batch []*job) error {
 			runs++
 			for _, j := range batch {
-				j.result = &bufferedResult{rows: [][]graph.Value{{graph.Int(1)}}}
+				j.rows = &rowBuffer{rows: [][]graph.Value{{graph.Int(1)}}}
 			}
 			return c.outcome
 		}}
 		var batch []*job
 		for range 3 {
-			batch = append(batch, &job{t: &tx{ctx: context.Background()}, done: make(chan struct{})})
+			batch = append(batch, &job{update: &update{tx: &Local{Scope: &Scope{Context: context.Background()}}}, done: make(chan struct{})})
 		}
-		l.carry(l.take(batch))
+		l.process(l.claim(batch))
 		for i, j := range batch {
 			if <-j.done; !errors.Is(j.err, c.outcome) {
 				t.Errorf("statement %d was told %v, want %v", i, j.err, c.outcome)
 			}
-			if j.result.rows != nil {
+			if j.rows.rows != nil {
 				t.Errorf("the rows of statement %d are kept", i)
 			}
 		}

@@ -1,0 +1,112 @@
+package session
+
+import (
+	"context"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"graticule/node/internal/replica"
+	"graticule/node/internal/txn"
+	"graticule/replication"
+)
+
+// participants are the parts of a transaction. At most one of local and remote writes, because the first statement that
+// needs the graph binds the transaction to one server.
+type participants struct {
+	system  txn.System
+	local   *txn.Local       // nil on system, and if another server should run the transaction
+	replica *replica.Replica // of local
+	remote  *txn.Remote
+
+	server string // id of the one it is bound to; "" until then
+	pinned bool   // no primary may run it
+}
+
+// main returns the participant that has the graph or, without one, the catalog.
+func (p *participants) main() txn.Transaction {
+	if p.remote != nil {
+		return p.remote
+	}
+	return p.here()
+}
+
+// here returns the participant for a statement that runs on this server.
+func (p *participants) here() txn.Transaction {
+	if p.local != nil {
+		return p.local
+	}
+	return &p.system
+}
+
+func (p *participants) commit() error {
+	if err := p.system.Commit(); err != nil {
+		return err
+	}
+	// Once the catalog has changed, a failed check of mere reads must not make the client run the transaction again.
+	if p.local != nil && (!p.system.Changed() || p.local.Written()) {
+		if err := p.local.Commit(); err != nil {
+			return err
+		}
+	}
+	if p.remote != nil {
+		return p.remote.Commit()
+	}
+	return nil
+}
+
+func (p *participants) rollback(cause error) {
+	p.system.Rollback(cause)
+	if p.remote != nil {
+		p.remote.Rollback(cause)
+	}
+	if p.local != nil {
+		p.local.Rollback(cause)
+	}
+}
+
+// attach makes this server's replica a participant, once it is new enough.
+func (t *transaction) attach(r *replica.Replica) error {
+	if err := t.awaitReplica(r); err != nil {
+		return err
+	}
+	h := t.session.m.hostedOn(r)
+	if err := t.awaitFresh(&h.Database); err != nil {
+		return err
+	}
+	t.record.SetLatency(h.latency)
+	t.replica, t.local = r, txn.NewLocal(&t.scope, &h.Database)
+	return nil
+}
+
+// hosted is what transactions share of one replica, until it is closed.
+type hosted struct {
+	txn.Database
+	latency prometheus.Observer
+}
+
+func (m *Manager) hostedOn(r *replica.Replica) *hosted {
+	if h, ok := m.hosted.Load(r); ok {
+		return h.(*hosted)
+	}
+	h := &hosted{
+		Database: txn.Database{Store: r.Store, IDs: r.IDs, Replica: replicaLink{r, m}, Life: r.Life},
+		latency:  m.Metrics.Statements.WithLabelValues(r.Def.Name),
+	}
+	if r.Group != nil {
+		h.Raft = r.Group
+	}
+	shared, known := m.hosted.LoadOrStore(r, h)
+	if !known {
+		context.AfterFunc(r.Life, func() { m.hosted.Delete(r) })
+	}
+	return shared.(*hosted)
+}
+
+// replicaLink implements txn.Replica.
+type replicaLink struct {
+	*replica.Replica
+	m *Manager
+}
+
+func (l replicaLink) FormatLevel() replication.FormatLevel { return l.m.FormatLevel() }
+func (l replicaLink) CountWrite(region string)             { l.Writers.Count(region) }

@@ -1,0 +1,175 @@
+package session
+
+import (
+	"context"
+	"errors"
+
+	"graticule/bolt"
+	"graticule/graph"
+	"graticule/node/internal/activity"
+	"graticule/node/internal/txn"
+)
+
+// Run implements bolt.Transaction, and runs auto-commit statements too.
+func (t *transaction) Run(ctx context.Context, text string, params *graph.Map) (bolt.Result, error) {
+	r := &result{tx: t}
+	r.record.Start(&t.record, text, params)
+	err := r.start(txn.Statement{Text: text, Params: params})
+	if errors.Is(err, errOtherServer) {
+		r.record.Delegate()
+		return t.runDetached(text, params)
+	}
+	if err != nil {
+		return nil, r.finish(ctx, err)
+	}
+	return r, nil
+}
+
+// result is a statement on its way through the pipeline, and then the bolt.Result of its rows.
+type result struct {
+	tx       *transaction
+	record   activity.Statement
+	rows     txn.Result
+	buffered txn.Buffered // rows, if they are
+	finished bool
+	bookmark string // of an auto-commit statement
+}
+
+// start takes a statement through the steps before its first row.
+func (r *result) start(s txn.Statement) (err error) {
+	t := r.tx
+	auto := t.scope.Mode == txn.AutoCommit
+	if !auto {
+		if err := t.usable(); err != nil {
+			return err
+		}
+	}
+	if err := t.prepare(&s); err != nil {
+		return err
+	}
+	r.record.Prepared(s.Prepared)
+	if auto {
+		t.use(s)
+		if err := t.begin(); err != nil {
+			return err
+		}
+	}
+	if err := t.authorize(s); err != nil {
+		return err
+	}
+	r.record.Running()
+	if r.rows, err = t.dispatch(s); err != nil {
+		return err
+	}
+	r.buffered, _ = r.rows.(txn.Buffered)
+	return nil
+}
+
+// prepare compiles a statement in the default language of its database.
+func (t *transaction) prepare(s *txn.Statement) (err error) {
+	language := 5
+	if d := t.scope.Database; d != nil && d.Language != 0 {
+		language = d.Language
+	}
+	span := t.record.Span("cypher.prepare")
+	s.Prepared, err = t.session.m.Engine.Prepare(s.Text, language)
+	span.End(err)
+	if err == nil {
+		t.version = s.Version()
+	}
+	return err
+}
+
+// Fetch implements bolt.Result.
+func (r *result) Fetch(ctx context.Context, limit int64, emit func([]graph.Value) error) (bool, error) {
+	if err := r.commitBefore(ctx, limit); err != nil {
+		return false, err
+	}
+	if r.finished && !r.hasCommittedRows() {
+		return false, nil
+	}
+	more, err := r.rows.Fetch(limit, emit)
+	if err != nil || !more {
+		return false, r.finish(ctx, err)
+	}
+	return true, nil
+}
+
+// Discard implements bolt.Result.
+func (r *result) Discard(ctx context.Context) error {
+	if err := r.commitBefore(ctx, -1); err != nil {
+		return err
+	}
+	if r.finished && !r.hasCommittedRows() {
+		return nil
+	}
+	return r.finish(ctx, r.rows.Discard())
+}
+
+// commitBefore finishes an auto-commit update whose client is about to take the last row.
+func (r *result) commitBefore(ctx context.Context, limit int64) error {
+	if r.buffered == nil || r.finished {
+		return nil
+	}
+	last, err := true, r.tx.usable()
+	if err == nil {
+		last, err = r.buffered.CommitsBefore(limit)
+	}
+	if err == nil && !last {
+		return nil
+	}
+	return r.finish(ctx, err)
+}
+
+func (r *result) hasCommittedRows() bool { return r.buffered != nil && r.tx.state == txn.Committed }
+
+// finish completes a statement, which has failed with err or not, and returns what its client is told.
+func (r *result) finish(ctx context.Context, err error) error {
+	t := r.tx
+	if err == nil && !r.finished && t.scope.Mode == txn.AutoCommit {
+		if err = t.commit(ctx); err == nil {
+			r.bookmark, err = t.bookmark()
+		}
+	}
+	r.end(err)
+	return err
+}
+
+// end is the one place where a statement ends, and an auto-commit transaction with it.
+func (r *result) end(err error) {
+	if r.finished {
+		return
+	}
+	r.finished = true
+	t, rows := r.tx, int64(0)
+	if r.rows != nil {
+		rows = r.rows.Rows()
+	}
+	if err != nil {
+		t.fail(err)
+	}
+	if t.scope.Mode == txn.AutoCommit {
+		t.close()
+	}
+	r.record.End(rows, err)
+}
+
+// Close implements bolt.Result.
+func (r *result) Close(context.Context) error {
+	r.rows.Close()
+	r.end(nil)
+	return nil
+}
+
+// Summary implements bolt.Result.
+func (r *result) Summary() bolt.Summary {
+	sum := r.rows.Summary()
+	sum.Bookmark = r.bookmark
+	r.tx.session.addWarnings(&sum)
+	return sum
+}
+
+func (r *result) Columns() []string        { return r.rows.Columns() }
+func (r *result) Context() context.Context { return r.rows.Context() }
+func (r *result) Database() string         { return r.tx.Database() }
+func (r *result) DatabaseID() string       { return r.tx.scope.Database.ID }

@@ -1,0 +1,106 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"sync/atomic"
+
+	"graticule/bolt"
+	"graticule/catalog"
+	"graticule/graph"
+	"graticule/node/internal/activity"
+	"graticule/node/internal/auth"
+	"graticule/node/internal/txn"
+	"graticule/status"
+)
+
+// session is a client's connection, or the work that another server does here for one.
+type session struct {
+	m         *Manager
+	client    activity.Client
+	principal auth.Principal
+	name      atomic.Pointer[string] // of the principal, for other goroutines
+
+	strict   bool     // see txn.Scope.Strict
+	pinned   bool     // the gateway has asked for a secondary
+	warnings []string // about the routing context, for the first result
+}
+
+// Logon implements bolt.Session.
+func (s *session) Logon(_ context.Context, a bolt.Auth) error {
+	p, err := s.authenticate(a)
+	if err != nil {
+		s.m.Metrics.Logins.Inc()
+		return err
+	}
+	s.principal = p
+	s.name.Store(new(p.Name))
+	return nil
+}
+
+func (s *session) authenticate(a bolt.Auth) (auth.Principal, error) {
+	problem := "scheme '" + a.Scheme + "' is not supported."
+	switch {
+	case s.m.Config.NoAuth:
+		return auth.Principal{Name: "neo4j"}, nil
+	case a.Scheme == "basic":
+		u, err := s.m.Auth.Authenticate(a.Principal, a.Credentials, s.client.Client)
+		if err != nil {
+			return auth.Principal{}, err
+		}
+		return auth.PrincipalOf(u), nil
+	case a.Scheme == "":
+		problem = "missing key `scheme`"
+	case a.Scheme == "none":
+		problem = "scheme 'none' is only allowed when auth is disabled."
+	}
+	return auth.Principal{}, status.New(status.Unauthorized, "42NFF", "Unsupported authentication token, %s", problem)
+}
+
+// privileges returns those of the session's user, or of the one it impersonates.
+func (s *session) privileges(impersonated string) (*auth.Grants, error) {
+	if s.m.Config.NoAuth {
+		return auth.Everything, nil
+	}
+	return s.m.Auth.Authorize(&s.principal, impersonated)
+}
+
+// Logoff implements bolt.Session.
+func (s *session) Logoff(context.Context) error {
+	s.principal = auth.Principal{}
+	s.name.Store(nil)
+	return nil
+}
+
+// Telemetry implements bolt.Session. Nothing is kept.
+func (s *session) Telemetry(int64) {}
+
+// Close implements bolt.Session.
+func (s *session) Close() { s.m.sessions.Delete(s) }
+
+// Run implements bolt.Session. The transaction begins within the pipeline, because USE may choose its database.
+func (s *session) Run(ctx context.Context, cfg bolt.TxConfig, text string, params *graph.Map) (bolt.Result, error) {
+	return s.newTransaction(ctx, cfg, txn.AutoCommit).Run(ctx, text, params)
+}
+
+// Begin implements bolt.Session.
+func (s *session) Begin(ctx context.Context, cfg bolt.TxConfig) (bolt.Transaction, error) {
+	mode := txn.Explicit
+	if cfg.Implicit {
+		mode = txn.Implicit
+	}
+	t := s.newTransaction(ctx, cfg, mode)
+	if err := t.begin(); err != nil {
+		t.fail(err)
+		t.close()
+		return nil, err
+	}
+	return t, nil
+}
+
+// likelyDatabase resolves a name before it is known whether the user may enter the database. It returns nil for system,
+// and if there is none.
+func (s *session) likelyDatabase(name string) *catalog.Database {
+	state, _ := s.m.Catalog.State()
+	return state.Find(cmp.Or(name, s.principal.Home, state.Default))
+}

@@ -1,0 +1,154 @@
+package txn
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"graticule/cypher/exec"
+	"graticule/graphstore"
+	"graticule/node/internal/contention"
+	"graticule/node/internal/failure"
+)
+
+// host is a Local as the query engine sees it.
+type host Local
+
+// innerState is what the transactions of CALL IN TRANSACTIONS share. Several may run at once.
+type innerState struct {
+	mu      sync.Mutex // also guards the outer transaction's history, contender and position while they run
+	begun   int
+	retries contention.Retries
+}
+
+func (h *host) MayCall(p *exec.Procedure) error  { return h.Grants.MayCall(p) }
+func (h *host) MayExecute(function string) error { return h.Grants.MayExecute(function) }
+func (h *host) Heed(reads bool)                  { h.store.Heed(reads) }
+
+func (h *host) Share() exec.Graph {
+	if h.store == nil {
+		return nil
+	}
+	if shared := h.store.Shared(); shared != nil {
+		return (*Local)(h).guarded(shared)
+	}
+	return nil
+}
+
+// Renew takes a new snapshot for the clauses after inner transactions, unless the old one has writes or other readers.
+func (h *host) Renew() (exec.Graph, error) {
+	t := (*Local)(h)
+	if t.store != nil && t.renewable(1) {
+		t.dropSnapshot()
+	}
+	if err := t.snapshot(t.Context, false); err != nil {
+		return nil, err
+	}
+	return t.guarded(t.store), nil
+}
+
+// BeginTail implements exec.TailRetrier. A retry must neither discard writes from before the tail nor repeat inner
+// transactions. Drivers retry explicit transactions themselves.
+func (h *host) BeginTail() func(error) bool {
+	t := (*Local)(h)
+	clean, begun, attempts := t.Mode != Explicit && !t.store.Written(), t.innerBegun(), 0
+	return func(err error) bool {
+		attempts++
+		s := contention.Situation{
+			Work: contention.Tail, Cause: contention.CauseOf(err), Attempts: attempts,
+			Repeatable: clean && t.innerBegun() == begun && t.store != nil,
+		}
+		if err == nil { // whether it has a conflict shows when it reserves
+			s.Cause = contention.Conflict
+		}
+		if contention.Next(s) == contention.Fail || err == nil && t.protect() {
+			return false
+		}
+		if err != nil {
+			t.contender.Lost(t.footprint())
+			t.reserve(t.Context)
+		}
+		t.Activity.Rerun()
+		t.dropSnapshot()
+		return true
+	}
+}
+
+func (t *Local) innerBegun() int {
+	t.inner.mu.Lock()
+	defer t.inner.mu.Unlock()
+	return t.inner.begun
+}
+
+// Begin starts an inner transaction, which sees all that is committed here.
+func (h *host) Begin(ctx context.Context) (exec.InnerTransaction, error) {
+	t := (*Local)(h)
+	t.inner.mu.Lock()
+	if t.history.enabled { // what it commits stays
+		t.history.disable()
+	}
+	t.contender.Release() // it would delay its own inner transactions
+	t.inner.begun++
+	t.inner.mu.Unlock()
+
+	i := &inner{outer: t, id: t.Activity.InnerID()}
+	if i.contender, _ = t.inner.retries.Recall(contention.Identity{}); i.contender.Starving() {
+		i.contender.Reserve(ctx, t.db.Replica.LeaderReservations())
+	}
+	var err error
+	i.began = time.Now()
+	i.store, err = t.db.Store.Begin(ctx, graphstore.TxConfig{
+		Write: true, IDs: t.db.IDs, LockTimeout: t.LockTimeout, Overtake: i.contender.Reserved(),
+		Transaction: t.Activity.Number(),
+	})
+	if err != nil {
+		i.contender.Release()
+		return nil, err
+	}
+	return i, nil
+}
+
+// inner is one transaction of CALL IN TRANSACTIONS. The query engine retries it.
+type inner struct {
+	outer     *Local
+	id        string
+	store     *graphstore.Tx
+	began     time.Time
+	contender contention.Contender
+}
+
+func (i *inner) ID() string              { return i.id }
+func (i *inner) Graph() exec.Graph       { return i.outer.guarded(i.store) }
+func (i *inner) Failure(err error) error { return failure.Of(err) }
+
+func (i *inner) Commit(ctx context.Context) error {
+	defer i.Rollback()
+	t := i.outer
+	c, err := i.store.Prepare()
+	if err != nil {
+		return failure.Of(err)
+	}
+	if c == nil {
+		return nil
+	}
+	i.contender.Claim(c)
+	applied, err := t.send(context.WithoutCancel(ctx), c)
+	if contention.CauseOf(err).Retryable() {
+		i.contender.Lost(contention.AttemptOf(i.store, i.began))
+		t.inner.retries.Remember(contention.Identity{}, &i.contender)
+	}
+	if err != nil {
+		return failure.Of(err)
+	}
+	t.inner.mu.Lock()
+	defer t.inner.mu.Unlock()
+	if applied.Position.Index > t.outcome.position.Index {
+		t.outcome.position = applied.Position
+	}
+	return nil
+}
+
+func (i *inner) Rollback() {
+	i.contender.Release()
+	i.store.Close()
+}
