@@ -65,6 +65,11 @@ type Config struct {
 	// RaftLogBytes is by how much a database's raft log grows between two snapshots, unless the database is larger;
 	// default 256 MiB.
 	RaftLogBytes int64
+	// The scrub reads and verifies the files of all replicas in the background, at ScrubRate bytes a second at most
+	// (default 8 MiB). A pass begins at most once in ScrubInterval (default 5 minutes).
+	NoScrub       bool
+	ScrubRate     int64
+	ScrubInterval time.Duration
 	// NoCompression turns off the compression of streams that this server opens to other regions.
 	NoCompression bool
 

@@ -10,6 +10,7 @@ import (
 	"graticule/node/internal/httpapi"
 	"graticule/node/internal/peer"
 	"graticule/node/internal/replica"
+	"graticule/node/internal/scrub"
 	"graticule/node/internal/session"
 	"graticule/node/internal/system"
 	"graticule/queryapi"
@@ -69,6 +70,7 @@ func (n *Node) wire() {
 			ImportDir:    cfg.ImportDir,
 			RaftLogBytes: cfg.RaftLogBytes,
 			Region:       cfg.Region,
+			Scrub:        scrub.Config{Disabled: cfg.NoScrub, Rate: cfg.ScrubRate, Interval: cfg.ScrubInterval},
 		},
 		Dynamic: func() replica.Dynamic {
 			cfg := n.now()

@@ -1,7 +1,6 @@
 package backup
 
 import (
-	"archive/tar"
 	"bufio"
 	"bytes"
 	"crypto/sha256"
@@ -12,6 +11,7 @@ import (
 	"io"
 	"time"
 
+	"graticule/internal/durable"
 	"graticule/replication"
 )
 
@@ -38,7 +38,7 @@ const (
 	metaMax = 1 << 20 // bytes
 )
 
-// Write writes the files of dir, a checkpoint of a store, as a backup.
+// Write writes the files of dir, a checkpoint of a store, as a backup. It fails at a table that is damaged.
 func Write(w io.Writer, m Meta, dir string) error {
 	text, err := json.Marshal(m)
 	if err != nil {
@@ -67,23 +67,6 @@ func Read(r io.Reader, dir string) (Meta, error) {
 	return read(r, func(files io.Reader) error { return replication.Unpack(files, dir) })
 }
 
-// Check reads a whole backup and keeps nothing of it.
-func Check(r io.Reader) (Meta, error) {
-	return read(r, func(files io.Reader) error {
-		t := tar.NewReader(files)
-		for {
-			if _, err := t.Next(); errors.Is(err, io.EOF) {
-				return nil
-			} else if err != nil {
-				return fmt.Errorf("read archive: %w", err)
-			}
-			if _, err := io.Copy(io.Discard, t); err != nil {
-				return fmt.Errorf("read archive: %w", err)
-			}
-		}
-	})
-}
-
 func read(r io.Reader, unpack func(files io.Reader) error) (m Meta, err error) {
 	buffered := bufio.NewReaderSize(r, 256<<10)
 	sum := sha256.New()
@@ -91,7 +74,9 @@ func read(r io.Reader, unpack func(files io.Reader) error) (m Meta, err error) {
 	if m, err = ReadMeta(in); err != nil {
 		return m, err
 	}
-	if err := unpack(in); err != nil {
+	if err := unpack(in); errors.Is(err, durable.ErrDamaged) {
+		return m, fmt.Errorf("%w: %w", ErrNoBackup, err)
+	} else if err != nil {
 		return m, errors.Join(ErrNoBackup, err)
 	}
 	want := sum.Sum(nil)

@@ -134,7 +134,7 @@ func (c *compactor) measure() usage {
 	u := usage{
 		budget: c.budget(), appended: c.appended.Load(), state: -1, full: c.g.Room() != nil,
 		quiet:   c.quiet.Load() && c.recent.Load() <= quietBytes,
-		missing: snap == nil && log.compacted() > 0 || snap != nil && snap.lost.Load(),
+		missing: snap == nil && log.compacted() > 0 || snap != nil && (snap.lost.Load() || snap.outdated.Load()),
 	}
 	first, _ := log.FirstIndex()
 	if end := c.g.Committed(); first > 0 && first+recentLeast < end {

@@ -193,6 +193,9 @@ func (s *snapshot) dir() string { return filepath.Join(s.scratch, "files") }
 func (s *snapshot) Persist(sink raft.SnapshotSink) error {
 	own := sink.(*snapshotSink)
 	if err := own.save(s.dir()); err != nil {
+		if machine, ok := s.compactor.g.cfg.Machine.(Suspicious); ok {
+			machine.Suspect(err)
+		}
 		return err
 	}
 	return s.compactor.snapshotted(own.snap, s.at.Index, s.covered)

@@ -54,10 +54,11 @@ type storedSnapshot struct {
 	CRC   []byte       `json:",omitempty"` // of an archive
 	Files []linkedFile `json:",omitempty"` // of a linked snapshot
 
-	dir    string
-	linked bool
-	lost   atomic.Bool // its content was discarded
-	users  int         // guarded by the store's mu
+	dir      string
+	linked   bool
+	lost     atomic.Bool // its content was discarded
+	outdated atomic.Bool // see RenewSnapshot
+	users    int         // guarded by the store's mu
 }
 
 // openSnapshots opens the snapshots of a group, and removes what a crash has left unfinished.

@@ -41,8 +41,8 @@ const (
 
 	// A file may grow by garbageShare of its live blocks, and at least garbageBlocks, between two garbage collections.
 	garbageShare  = 4
-	garbageBlocks = 8 << 20 / blockSize
-	collectDuty   = 10 // forced collections run at most one part in this many of the time
+	garbageBlocks = 4 << 20 / blockSize
+	collectDuty   = 8 // forced collections run at most one part in this many of the time
 )
 
 // churned counts blocks that were claimed or freed. The caller holds mu.

@@ -29,6 +29,9 @@ type Metrics struct {
 	Backups    *prometheus.GaugeVec
 	Checked    *prometheus.GaugeVec
 	CheckedAt  *prometheus.GaugeVec
+	Damage     *prometheus.CounterVec
+	ScrubBytes prometheus.Counter
+	ScrubbedAt *prometheus.GaugeVec
 }
 
 // buckets are the upper bounds, in seconds, of what waits for disks and other regions.
@@ -69,6 +72,15 @@ func NewMetrics() Metrics {
 		CheckedAt: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "graticule_consistency_check_timestamp_seconds", Help: "When that check ended.",
 		}, []string{"database"}),
+		Damage: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "graticule_damage_total", Help: "Damage found in replicas, by what had to be rebuilt: a file, the pages or the store.",
+		}, []string{"rebuilt"}),
+		ScrubBytes: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "graticule_scrub_bytes_total", Help: "Bytes of tables and pages that the scrub has read.",
+		}),
+		ScrubbedAt: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+			Name: "graticule_scrub_timestamp_seconds", Help: "When the scrub last read the whole replica and found it sound.",
+		}, []string{"database"}),
 		Backups: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "graticule_backup_timestamp_seconds", Help: "When a backup of the database from this server was last stored, since the server was started.",
 		}, []string{"database"}),
@@ -102,12 +114,17 @@ func (m *Metrics) Forget(database string) {
 	m.Checked.DeletePartialMatch(of)
 	m.CheckedAt.DeletePartialMatch(of)
 	m.Backups.DeletePartialMatch(of)
+	m.ScrubbedAt.DeletePartialMatch(of)
 }
 
 // Registry returns a registry of these metrics, those of the Go runtime, and the given collectors.
 func (m *Metrics) Registry(more ...prometheus.Collector) *prometheus.Registry {
 	r := prometheus.NewRegistry()
 	r.MustRegister(m.Statements, m.commits, m.refusals, m.Reruns, m.Failures, m.Logins, m.Routed, m.Syncs, m.Backups, m.Checked, m.CheckedAt, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	for _, rebuilt := range []string{"file", "pages", "store"} { // so that the first damage is an increase
+		m.Damage.WithLabelValues(rebuilt)
+	}
+	r.MustRegister(m.Damage, m.ScrubBytes, m.ScrubbedAt)
 	r.MustRegister(more...)
 	return r
 }

@@ -2,12 +2,14 @@ package replica
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
 	"time"
 
+	"graticule/internal/durable"
 	"graticule/node/internal/local"
 	"graticule/replication/backup"
 )
@@ -15,6 +17,9 @@ import (
 // backupWait is how long a backup waits for this copy to have what the leader had
 // when it was asked for.
 const backupWait = time.Minute
+
+// verifyAhead is for how long tables are verified before a backup is sent, so that the client hears why it fails.
+const verifyAhead = 5 * time.Second
 
 // AwaitNow waits until this copy has everything that is committed now.
 func (d *Replica) AwaitNow(ctx context.Context) error {
@@ -34,6 +39,13 @@ func (d *Replica) WriteBackup(w http.ResponseWriter) (began bool, err error) {
 	at, err := d.Store.Checkpoint(dir)
 	if err != nil {
 		return false, err
+	}
+	defer func() { d.Store.Suspect(err) }()
+	// Once the answer has begun, damage can only break it off.
+	ctx, cancel := context.WithTimeout(d.Life, verifyAhead)
+	defer cancel()
+	if err := durable.VerifyTables(ctx, dir); errors.Is(err, durable.ErrDamaged) {
+		return false, fmt.Errorf("no backup was made, try again when the server has repaired its replica: %w", err)
 	}
 	m := backup.Meta{Database: d.Def.Name, ID: d.Def.ID, Position: at, Time: time.Unix(0, d.Store.AppliedTime()).UTC(), Version: local.Version}
 	w.Header().Set("Content-Type", "application/octet-stream")

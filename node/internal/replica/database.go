@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -51,6 +50,7 @@ type Replica struct {
 	source    atomic.Pointer[local.Feed] // the latest feed
 	upstream  atomic.Pointer[local.Feed] // the latest feed from a primary
 	preloaded atomic.Bool                // see preload
+	health    *health
 
 	origin    [16]byte // of this server's commits: its id
 	Writers   writers  // while this server leads
@@ -101,6 +101,7 @@ func (n *Set) Open(ctx context.Context, group *errgroup.Group, work context.Cont
 	group.Go(func() error { n.tellBehind(work); return nil })
 	group.Go(func() error { n.watchLeaders(work); return nil })
 	group.Go(func() error { n.placeLeaders(work); return nil })
+	group.Go(func() error { n.scrub(work); return nil })
 	placing, stop := context.WithCancel(work)
 	done := make(chan struct{})
 	changed := n.reconciler.startAll(placing)
@@ -113,6 +114,7 @@ func (n *Set) Open(ctx context.Context, group *errgroup.Group, work context.Cont
 	return func() {
 		stop()
 		<-done // it would open again what is closed, and remove files that are in use
+		n.refills.workers.Wait()
 		n.closeDatabases()
 	}, nil
 }
@@ -126,31 +128,14 @@ func (n *Set) openDatabase(ctx context.Context, def catalog.Database, role strin
 	if err := durable.Folder(dir); err != nil {
 		return nil, fmt.Errorf("make database folder: %w", err)
 	}
-	cfg := graphstore.Config{Dir: n.Path("databases", def.ID, "store"), Incarnation: def.Incarnation, Room: n.Room, Buffer: n.StoreBuffer(), PageCache: n.PageCache, Logger: n.Log}
-	cfg.Strict, cfg.OnStopped = true, func(cause error) { n.quarantine(def, cause) }
-	overruled, err := n.SetAside(def.ID, cfg.Dir)
+	health := &health{changed: make(chan struct{}, 1)}
+	store, damaged, err := n.openStore(ctx, def, health)
 	if err != nil {
 		return nil, err
 	}
-	store, err := graphstore.Open(cfg)
-	damaged := overruled || errors.Is(err, graphstore.ErrDamaged)
-	if stopped, given := n.givenUp.LoadAndDelete(def.ID); given && err != nil {
-		damaged = true
-	} else if cause, ok := stopped.(error); ok {
-		damaged, err = true, errors.Join(cause, store.Close())
-	}
-	if damaged && err != nil { // the log and its snapshots, or the primaries, have all of it
-		kept := cfg.Dir + ".damaged"
-		n.Log.Error("a copy is damaged and is made anew; its files are kept for you to look at and remove", "database", def.Name, "files", kept, "error", err)
-		if err = errors.Join(os.RemoveAll(kept), os.Rename(cfg.Dir, kept)); err == nil {
-			store, err = graphstore.Open(cfg)
-		}
-	}
-	if err != nil {
-		return nil, err
-	}
-	d := &Replica{n: n, anew: damaged, Def: def, role: role, Store: store, since: time.Now(), origin: origin}
+	d := &Replica{n: n, anew: damaged, health: health, Def: def, role: role, Store: store, since: time.Now(), origin: origin}
 	d.IDs = graphstore.NewLeasedIDs(d.lease)
+	placing := ctx
 	ctx, d.stop = context.WithCancel(ctx)
 	d.Life = ctx
 	if !preloaded && d.role == "primary" && store.Applied().Index == 0 && n.shouldPreload(ctx, &def) {
@@ -158,6 +143,7 @@ func (n *Set) openDatabase(ctx context.Context, def catalog.Database, role strin
 	}
 	if d.role != "primary" {
 		d.Feed = &stream.Receiver{Machine: store, Dir: dir, Logger: n.Log.With("database", def.Name), Level: n.FormatLevel, Dial: d.dialFeed, Applied: d.received, Room: n.Room}
+		d.wg.Go(func() { d.tendDamage(ctx) })
 		d.wg.Add(1)
 		go func() {
 			defer d.wg.Done()
@@ -181,7 +167,11 @@ func (n *Set) openDatabase(ctx context.Context, def catalog.Database, role strin
 	if err == nil {
 		d.Group, err = consensus.Open(member)
 	}
+	if errors.Is(err, consensus.ErrStateLost) {
+		err = n.refill(placing, &def, member, err)
+	}
 	if err != nil {
+		d.stop()
 		return nil, errors.Join(err, store.Close())
 	}
 	if founds && def.Seeder == "" && !d.Group.HasState() {
@@ -190,6 +180,7 @@ func (n *Set) openDatabase(ctx context.Context, def catalog.Database, role strin
 		}
 	}
 	d.Door = commit.NewDoor(d.Group, store, time.Now, n.Traces)
+	d.wg.Go(func() { d.tendDamage(ctx) })
 	d.wg.Add(1)
 	go func() {
 		defer d.wg.Done()

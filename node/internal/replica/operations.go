@@ -27,6 +27,7 @@ func (n *Set) Register(ops peer.Operations) {
 	ops.Handle("room", peerauth.Members, n.opDiskHealthy)
 	ops.Handle("term", peerauth.Members, n.opTerm)
 	ops.Handle("overrules", peerauth.Members, n.opOverrules)
+	ops.Handle("configuration", peerauth.Members, n.opConfiguration)
 	ops.Handle("seed", peerauth.Members, n.opStageSeed)
 	ops.Handle("give-up", peerauth.Members, n.opDiscardReplica)
 	ops.Handle("reopen", peerauth.Members, n.opReopenReplica)

@@ -217,6 +217,7 @@ func (n *Set) observe(id string, want lifecycle.Desired) (disk lifecycle.Disk, o
 		return disk, lifecycle.None
 	}
 	disk.Files, disk.Log = true, d.Group != nil
+	disk.Quarantined = disk.Quarantined || d.health.reopen.Load() // only until it is closed
 	if d.preloaded.Load() {
 		return disk, lifecycle.Preloaded
 	}

@@ -140,6 +140,13 @@ func readSeed(ctx context.Context, from seedsource.Opener, uri, dir string) erro
 	if err == nil && m.Database == local.SystemGroup {
 		return errors.New("it is a backup of users and roles, which `graticule restore` reads")
 	}
+	if err != nil {
+		return err
+	}
+	at, err := graphstore.CheckpointPosition(dir)
+	if err == nil && at.Index < m.Position.Index {
+		return fmt.Errorf("%w: it ends at log index %d, and was taken at %d", graphstore.ErrDamaged, at.Index, m.Position.Index)
+	}
 	return err
 }
 

@@ -63,6 +63,9 @@ func (n *Set) ServeFeed(ctx context.Context, header []byte, c transport.Conn) {
 	progress := &stream.Progress{}
 	defer n.Feeds.add(feed{Database: string(header), Subscriber: c.Peer(), Progress: progress})()
 	if err := stream.Serve(ctx, c, source, n.Path(local.Checkpoints), progress, n.shipped(string(header), c.Peer())); err != nil {
+		if d := n.Get(string(header)); d != nil {
+			d.Store.Suspect(err)
+		}
 		n.Log.Debug("a feed ended", "database", string(header), "subscriber", c.Peer(), "error", err)
 	}
 }

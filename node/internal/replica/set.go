@@ -11,6 +11,7 @@ import (
 	"graticule/node/internal/lifecycle"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
+	"graticule/node/internal/scrub"
 	"graticule/replication/consensus"
 	"graticule/transport"
 )
@@ -27,6 +28,7 @@ type Set struct {
 	preloaded      chan struct{} // signals that a replica has finished preloading
 	wakeup         chan struct{} // asks the reconciler for a pass
 	reconciler     *reconciler
+	refills        refills
 	givenUp        sync.Map // ids of databases whose files here may be replaced when they cannot be opened
 
 	mu        sync.Mutex
@@ -72,6 +74,7 @@ type Config struct {
 	ImportDir    string
 	RaftLogBytes int64
 	Region       string
+	Scrub        scrub.Config
 }
 
 // Dynamic holds the current values of the settings that may change while the server runs.
