@@ -314,7 +314,8 @@ func (c *conn) failure(err error) {
 		// to. It would try this one, cut off from the leader, again and again.
 		e = status.New(status.NotALeader, "08N07", "%s", e.Message)
 	}
-	if e.Code == status.LeaderSwitch || e.Code == status.NotALeader || e.Code == status.DatabaseUnavailable {
+	switch e.Code {
+	case status.LeaderSwitch, status.NotALeader, status.DatabaseUnavailable, status.TransactionCommitFailed:
 		c.leaveIfEvicted()
 	}
 	c.body = packstream.AppendStruct(c.body[:0], msgFailure, 1)

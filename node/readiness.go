@@ -25,6 +25,15 @@ func (n *Node) newQuorum() *readiness.Quorum {
 			return g.Silence(), true
 		},
 		Voters: n.system.LeaderCandidates,
+		Neighbours: func() (addresses []string) {
+			state, _ := n.local.Catalog.State()
+			for _, s := range state.Roster() {
+				if s.ID != n.local.ID && s.Region == n.cfg.Region {
+					addresses = append(addresses, s.HTTP)
+				}
+			}
+			return addresses
+		},
 		KnowsLeader: func(ctx context.Context, server string) bool {
 			var leader string
 			err := n.peers.Call(ctx, server, peer.Request{Op: "leader", Database: local.SystemGroup}, &leader)

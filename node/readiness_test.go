@@ -28,8 +28,12 @@ func TestQuorumProbeFollowsTheSystemLeader(t *testing.T) {
 			eventually(t, time.Minute, m.cfg.Name+" answers "+http.StatusText(want), func() bool {
 				return probe(m, "/ready?quorum=true") == want
 			})
-			if code := probe(m, "/ready"); code != http.StatusOK {
-				t.Errorf("/ready of %s: %d", m.cfg.Name, code)
+		}
+		for _, m := range region {
+			for _, path := range []string{"/ready", "/ready?quorum=true&failOpen=true"} {
+				if code := probe(m, path); code != http.StatusOK {
+					t.Errorf("%s of %s: %d", path, m.cfg.Name, code)
+				}
 			}
 		}
 	}

@@ -2,7 +2,6 @@ package health
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -23,7 +22,6 @@ type options struct {
 	login            httpclient.Flags
 	live, replicated bool
 	quorum           bool
-	failOpen         string
 	databases        []string
 	wait, timeout    time.Duration
 }
@@ -58,8 +56,6 @@ the server that the NEO4J_ variables describe, by default localhost:7474.
 	f := cmd.Flags()
 	f.BoolVar(&o.live, "live", false, "only require that the process answers, even while it starts")
 	f.BoolVar(&o.quorum, "quorum", false, "also require contact with a leader of the system database (/ready?quorum=true)")
-	f.StringVar(&o.failOpen, "fail-open", "",
-		"with --quorum: do without it if no server that this host:port resolves to has a quorum either")
 	f.StringSliceVarP(&o.databases, "database", "d", nil, "also require an open replica of this database")
 	f.BoolVar(&o.replicated, "replicated", false,
 		"also require that every primary knows a leader, and that the servers have caught up with each other")
@@ -89,9 +85,6 @@ func localAddress(env []string) (string, error) {
 }
 
 func (o *options) run(ctx context.Context, addresses []string) error {
-	if _, _, err := net.SplitHostPort(o.failOpen); o.failOpen != "" && (err != nil || !o.quorum) {
-		return errors.New("--fail-open needs host:port, and --quorum")
-	}
 	servers := make([]*httpclient.Client, len(addresses))
 	for i, address := range addresses {
 		var err error
@@ -112,6 +105,8 @@ func (o *options) check(ctx context.Context, servers []*httpclient.Client) error
 	paths := []string{"ready"}
 	if o.live {
 		paths = []string{"live"}
+	} else if o.quorum {
+		paths = []string{"ready?quorum=true"}
 	}
 	for _, name := range o.databases {
 		paths = append(paths, "db/"+url.PathEscape(name)+"/cluster/available")
@@ -121,9 +116,6 @@ func (o *options) check(ctx context.Context, servers []*httpclient.Client) error
 			if err := o.get(ctx, server, path, nil); err != nil {
 				return err
 			}
-		}
-		if err := o.checkQuorum(ctx, server); err != nil {
-			return err
 		}
 	}
 	if o.replicated {

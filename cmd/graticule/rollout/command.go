@@ -79,6 +79,14 @@ func read(ctx context.Context, bucket string) ([]progress, error) {
 	if err != nil {
 		return nil, err
 	}
+	marks, err := objectstore.OpenFolder(ctx, bucket+"/dropped")
+	if err != nil {
+		return nil, err
+	}
+	dropped, err := marks.List(ctx)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
 	files, err := scripts.List(ctx)
 	if err != nil {
 		return nil, err
@@ -98,7 +106,7 @@ func read(ctx context.Context, bucket string) ([]progress, error) {
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return nil, err
 		}
-		servers = append(servers, judge(name, script, status))
+		servers = append(servers, judge(name, script, status, slices.Contains(dropped, name)))
 	}
 	if len(servers) == 0 {
 		return nil, fmt.Errorf("%s has no servers/NAME.sh: give the module's output bucket_uri", bucket)

@@ -39,10 +39,18 @@ func TestTheRolloutEndsWhenAllHaveCarriedOutTheirScript(t *testing.T) {
 	}
 }
 
+func TestADeadMachineIsDoneOnceItIsDropped(t *testing.T) {
+	for script, done := range map[string]bool{"REMOVED='b a'\n": true, "REMOVED='b'\n": false} {
+		if p := judge("a", script, "", true); (p.waitsFor == "") != done {
+			t.Errorf("%s: waits for %q", script, p.waitsFor)
+		}
+	}
+}
+
 func FuzzStatus(f *testing.F) {
 	f.Add("version=1\x1b[2J\nwaiting=x")
 	f.Fuzz(func(t *testing.T, status string) {
-		if p := judge("a", "", status); strings.ContainsFunc(fmt.Sprint(p), unicode.IsControl) {
+		if p := judge("a", "", status, false); strings.ContainsFunc(fmt.Sprint(p), unicode.IsControl) {
 			t.Errorf("%q has a control character", p)
 		}
 	})

@@ -3,6 +3,7 @@ package rollout
 import (
 	"crypto/sha256"
 	"encoding/hex"
+	"slices"
 	"strings"
 	"unicode"
 )
@@ -13,8 +14,9 @@ type progress struct {
 	waitsFor                              string // "" once it has carried out its script
 }
 
-// judge compares a server's script with its status object, which is empty if there is none.
-func judge(name, script, status string) progress {
+// judge compares a server's script with its status object, which is empty if there is none. A server that
+// the cluster has dropped need not report: its machine may be dead.
+func judge(name, script, status string, dropped bool) progress {
 	reported := assignments(status)
 	p := progress{
 		name: name, wanted: assignments(script)["REVISION"], waitsFor: reported["waiting"],
@@ -22,6 +24,8 @@ func judge(name, script, status string) progress {
 	}
 	hash := sha256.Sum256([]byte(script))
 	switch {
+	case dropped && slices.Contains(strings.Fields(assignments(script)["REMOVED"]), name):
+		p.running, p.wanted, p.waitsFor = "dropped", "dropped", ""
 	case reported["script"] == "":
 		p.waitsFor = "its machine to report; see journalctl -u graticule-update there"
 	case reported["script"] != hex.EncodeToString(hash[:]):
@@ -38,7 +42,7 @@ func assignments(text string) map[string]string {
 		if _, seen := values[name]; !ok || seen {
 			continue
 		}
-		if name == "REVISION" {
+		if name == strings.ToUpper(name) { // a variable of the script
 			value = strings.Trim(value, "'")
 		}
 		values[name] = strings.Map(func(r rune) rune {

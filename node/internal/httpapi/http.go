@@ -37,11 +37,12 @@ func (n *Server) serveDiscovery(w http.ResponseWriter, r *http.Request) {
 func serveLive(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "live") }
 
 // serveReady tells whether the server takes clients. With `?quorum=true` it must also be in contact with a leader of
-// the system database.
+// the system database; `&failOpen=true` waives that if no server of its region is.
 func (n *Server) serveReady(w http.ResponseWriter, r *http.Request) {
 	quorum, err := strconv.ParseBool(cmp.Or(r.URL.Query().Get("quorum"), "false"))
-	if err != nil {
-		http.Error(w, "quorum must be true or false", http.StatusBadRequest)
+	failOpen, other := strconv.ParseBool(cmp.Or(r.URL.Query().Get("failOpen"), "false"))
+	if err != nil || other != nil {
+		http.Error(w, "quorum and failOpen must be true or false", http.StatusBadRequest)
 		return
 	}
 	if n.Drain.Begun() {
@@ -56,7 +57,11 @@ func (n *Server) serveReady(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "dropped from the cluster", http.StatusServiceUnavailable)
 		return
 	}
-	if quorum && !n.Quorum.Probe() {
+	probe := n.Quorum.Probe
+	if failOpen {
+		probe = n.Quorum.ProbeOrFailOpen
+	}
+	if quorum && !probe() {
 		http.Error(w, "no quorum: no leader of the system database can be reached", http.StatusServiceUnavailable)
 		return
 	}

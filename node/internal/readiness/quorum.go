@@ -24,16 +24,26 @@ type Quorum struct {
 	// Voters returns the servers that may be members, and KnowsLeader asks one of them.
 	Voters      func() []string
 	KnowsLeader func(ctx context.Context, server string) bool
+	// Neighbours returns the HTTP addresses of the other servers in the region.
+	Neighbours func() []string
 
 	failed atomic.Pointer[time.Time] // when the last probe failed; nil if it passed
 
 	mu          sync.Mutex
 	asked, seen time.Time
+
+	region struct {
+		sync.Mutex
+		asked  time.Time
+		quorum bool
+	}
 }
 
 // Probe answers a load balancer, within askTimeout.
-func (q *Quorum) Probe() bool {
-	if q.Reached() {
+func (q *Quorum) Probe() bool { return q.record(q.Reached()) }
+
+func (q *Quorum) record(passed bool) bool {
+	if passed {
 		q.failed.Store(nil)
 		return true
 	}
@@ -56,7 +66,7 @@ func (q *Quorum) Reached() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if time.Since(q.asked) >= askInterval {
-		if q.anyKnowsLeader() {
+		if anyOf(q.Voters(), q.KnowsLeader) {
 			q.seen = time.Now()
 		}
 		q.asked = time.Now()
@@ -64,16 +74,15 @@ func (q *Quorum) Reached() bool {
 	return time.Since(q.seen) < QuorumTimeout
 }
 
-// anyKnowsLeader asks all at once, so that unreachable voters do not use up the time.
-func (q *Quorum) anyKnowsLeader() bool {
+// anyOf asks all at once, so that unreachable servers do not use up the time.
+func anyOf(servers []string, ask func(context.Context, string) bool) bool {
 	ctx, cancel := context.WithTimeout(context.Background(), askTimeout)
 	defer cancel()
-	voters := q.Voters()
-	answers := make(chan bool, len(voters))
-	for _, server := range voters {
-		go func() { answers <- q.KnowsLeader(ctx, server) }()
+	answers := make(chan bool, len(servers))
+	for _, server := range servers {
+		go func() { answers <- ask(ctx, server) }()
 	}
-	for range voters {
+	for range servers {
 		if <-answers {
 			return true
 		}

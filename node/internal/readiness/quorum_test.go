@@ -2,6 +2,8 @@ package readiness
 
 import (
 	"context"
+	"net/http"
+	"net/http/httptest"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -51,4 +53,18 @@ func TestAServerWithoutAVoteAsksTheVoters(t *testing.T) {
 			t.Error("the server stays evicted although nothing probes it")
 		}
 	})
+}
+
+func TestAServerFailsOpenOnlyIfNoNeighbourHasAQuorum(t *testing.T) {
+	for code, passes := range map[int]bool{http.StatusOK: false, http.StatusServiceUnavailable: true} {
+		neighbour := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(code) }))
+		q := &Quorum{
+			Silence:    func() (time.Duration, bool) { return time.Hour, true },
+			Neighbours: func() []string { return []string{neighbour.Listener.Addr().String()} },
+		}
+		if q.ProbeOrFailOpen() != passes || q.Evicted() == passes {
+			t.Errorf("beside a server that answers %d, the probe should pass: %v", code, passes)
+		}
+		neighbour.Close()
+	}
 }
