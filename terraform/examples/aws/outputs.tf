@@ -18,3 +18,8 @@ output "ca_certificate" {
   description = "The authority that clients must trust."
   value       = module.cluster.ca_certificate
 }
+
+output "bucket_uri" {
+  description = "The argument of `graticule rollout`."
+  value       = module.cluster.bucket_uri
+}

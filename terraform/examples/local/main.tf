@@ -1,10 +1,15 @@
 module "cluster" {
   source = "../../modules/local"
 
-  binary         = "${path.module}/../../../bin/graticule"
-  regions        = var.regions
-  survive        = "region"
-  round_trips_ms = { "eu-west/ap-south" = 80, "us-east/ap-south" = 120 }
+  binary          = "${path.module}/../../../bin/graticule"
+  regions         = var.regions
+  survive         = "region"
+  removed_servers = var.removed_servers
+
+  round_trips_ms = {
+    for pair, ms in { "eu-west/ap-south" = 80, "us-east/ap-south" = 120 } :
+    pair => ms if length(setintersection(split("/", pair), keys(var.regions))) == 2
+  }
 }
 
 provider "graticule" {

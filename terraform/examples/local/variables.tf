@@ -14,3 +14,9 @@ variable "app_password" {
   default     = "password123"
   ephemeral   = true
 }
+
+variable "removed_servers" {
+  description = "Primaries that may go, such as ap-south-primary-1."
+  type        = set(string)
+  default     = []
+}

@@ -32,6 +32,8 @@ resource "aws_ebs_volume" "data" {
   availability_zone = each.value.zone
   type              = "gp3"
   size              = var.regions[each.value.region].disk_gb
+  iops              = var.regions[each.value.region].disk_iops
+  throughput        = var.regions[each.value.region].disk_throughput
   encrypted         = true
   kms_key_id        = var.regions[each.value.region].kms_key
   final_snapshot    = !var.force_destroy

@@ -1,5 +1,19 @@
 # Outbound access of new VPCs, for the bucket, the secrets and the trace collector. Queries and replication do not
-# depend on it, so one NAT gateway per region is enough.
+# depend on it, so one NAT gateway per region is the default.
+
+locals {
+  zonal_nat = { for name, r in local.new_networks : name => r if r.nat == "zonal" }
+}
+
+# Takes buckets of the same region past the gateway, which charges by the gigabyte.
+resource "aws_vpc_endpoint" "s3" {
+  for_each = local.new_networks
+
+  region          = each.key
+  vpc_id          = aws_vpc.region[each.key].id
+  service_name    = "com.amazonaws.${each.key}.s3"
+  route_table_ids = [aws_route_table.private[each.key].id]
+}
 
 resource "aws_internet_gateway" "egress" {
   for_each = local.new_networks
@@ -39,7 +53,7 @@ resource "aws_route_table_association" "egress" {
 }
 
 resource "aws_eip" "egress" {
-  for_each = local.new_networks
+  for_each = local.zonal_nat
 
   region = each.key
   domain = "vpc"
@@ -48,10 +62,12 @@ resource "aws_eip" "egress" {
 resource "aws_nat_gateway" "egress" {
   for_each = local.new_networks
 
-  region        = each.key
-  subnet_id     = aws_subnet.egress[each.key].id
-  allocation_id = aws_eip.egress[each.key].id
-  depends_on    = [aws_internet_gateway.egress]
+  region            = each.key
+  availability_mode = each.value.nat == "regional" ? "regional" : null
+  vpc_id            = each.value.nat == "regional" ? aws_vpc.region[each.key].id : null
+  subnet_id         = each.value.nat == "zonal" ? aws_subnet.egress[each.key].id : null
+  allocation_id     = each.value.nat == "zonal" ? aws_eip.egress[each.key].id : null
+  depends_on        = [aws_internet_gateway.egress]
 }
 
 resource "aws_route" "egress" {

@@ -44,12 +44,18 @@ resource "aws_lb_target_group" "region" {
     enabled = each.value.protocol == "https"
   }
 
+  # A server that fails the probe still serves, and closes its connections itself between two transactions.
+  target_health_state {
+    enable_unhealthy_connection_termination = false
+  }
+
+  # When all of a region's servers fail it, the global record skips the region and the balancer uses them all.
   health_check {
     protocol            = "HTTPS"
     port                = local.client_ports.https
-    path                = "/ready"
-    interval            = 10
-    timeout             = 5
+    path                = "/ready?quorum=true"
+    interval            = 5
+    timeout             = 3
     healthy_threshold   = 2
     unhealthy_threshold = 2
   }

@@ -17,7 +17,7 @@ resource "aws_iam_instance_profile" "server" {
   role        = aws_iam_role.server.name
 }
 
-# A server cannot write the packages or scripts that the others run.
+# A server cannot write the packages or scripts that the others run, nor delete a version of any object.
 resource "aws_iam_role_policy" "server" {
   role = aws_iam_role.server.id
   policy = jsonencode({
@@ -31,7 +31,7 @@ resource "aws_iam_role_policy" "server" {
       {
         Effect   = "Allow"
         Action   = ["s3:PutObject", "s3:DeleteObject", "s3:AbortMultipartUpload"]
-        Resource = ["${aws_s3_bucket.cluster.arn}/backups/*", "${aws_s3_bucket.cluster.arn}/locks/*"]
+        Resource = [for folder in ["backups", "locks", "status", "dropped"] : "${aws_s3_bucket.cluster.arn}/${folder}/*"]
       },
       {
         Effect   = "Allow"
@@ -48,5 +48,15 @@ resource "aws_iam_role_policy" "server" {
         Resource = "*"
       },
     ]
+  })
+}
+
+resource "aws_iam_role_policy" "seed_keys" {
+  count = length(var.seed_kms_keys) > 0 ? 1 : 0
+
+  role = aws_iam_role.server.id
+  policy = jsonencode({
+    Version   = "2012-10-17"
+    Statement = [{ Effect = "Allow", Action = "kms:Decrypt", Resource = var.seed_kms_keys }]
   })
 }

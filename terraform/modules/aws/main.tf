@@ -20,8 +20,15 @@ module "machines" {
   tls            = var.tls
   settings       = var.settings
   otlp_endpoint  = var.otlp_endpoint
-  backup         = merge(var.backup, { uri = local.backup_uri })
+  backup         = merge(var.backup, { uri = local.backup_uri, region = data.aws_region.home.region })
   environment    = { AWS_REGION = data.aws_region.home.region }
+
+  package_sha256     = var.package_sha256
+  cluster_secret     = var.cluster_secret
+  accepted_secret    = var.accepted_secret
+  secret_environment = var.environment
+  removed_servers    = var.removed_servers
+  objects            = flatten(values(data.aws_s3_objects.existing)[*].keys)
 
   cloud_functions = {
     for name, s in local.servers : name => templatefile("${path.module}/cloud.sh.tftpl", {

@@ -53,3 +53,19 @@ output "zone_id" {
   description = "The private hosted zone."
   value       = aws_route53_zone.cluster.zone_id
 }
+
+output "cluster_secret" {
+  description = "The cluster secret. To rotate it, pass this value as accepted_secret."
+  value       = module.machines.secrets["cluster-secret"]
+  sensitive   = true
+}
+
+output "bucket_uri" {
+  description = "The argument of `graticule rollout`."
+  value       = trimsuffix(local.backup_uri, "/backups")
+}
+
+output "role" {
+  description = "Name and ARN of the servers' IAM role, for further policies."
+  value       = { name = aws_iam_role.server.name, arn = aws_iam_role.server.arn }
+}

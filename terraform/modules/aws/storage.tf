@@ -1,4 +1,4 @@
-# Holds packages/, servers/ (update scripts), locks/ and backups/. S3 encrypts every object.
+# Holds packages/, servers/ (update scripts), status/, dropped/, locks/ and backups/. S3 encrypts every object.
 resource "aws_s3_bucket" "cluster" {
   bucket_prefix = "${var.name}-"
   force_destroy = var.force_destroy
@@ -10,6 +10,27 @@ resource "aws_s3_bucket_public_access_block" "cluster" {
   block_public_policy     = true
   ignore_public_acls      = true
   restrict_public_buckets = true
+}
+
+# Servers may delete objects but not versions, so whatever they delete or overwrite can be recovered.
+resource "aws_s3_bucket_versioning" "cluster" {
+  bucket = aws_s3_bucket.cluster.id
+
+  versioning_configuration {
+    status = "Enabled"
+  }
+}
+
+# Through a local value, so that a pending change to the bucket does not postpone the listing until the apply.
+locals {
+  bucket = aws_s3_bucket.cluster.id
+}
+
+data "aws_s3_objects" "existing" {
+  for_each = toset(["servers/", "dropped/"])
+
+  bucket = local.bucket
+  prefix = each.key
 }
 
 resource "aws_s3_bucket_lifecycle_configuration" "cluster" {
@@ -27,9 +48,28 @@ resource "aws_s3_bucket_lifecycle_configuration" "cluster" {
       days_after_initiation = 2
     }
   }
+
+  rule {
+    id     = "history"
+    status = "Enabled"
+
+    filter {}
+
+    noncurrent_version_expiration {
+      noncurrent_days = var.backup.history_days
+    }
+
+    expiration {
+      expired_object_delete_marker = true
+    }
+  }
+
+  depends_on = [aws_s3_bucket_versioning.cluster]
 }
 
 resource "aws_s3_object" "package" {
+  count = module.machines.package.upload ? 1 : 0
+
   bucket = aws_s3_bucket.cluster.id
   key    = module.machines.package.key
   source = var.package

@@ -2,18 +2,23 @@ variable "regions" {
   description = <<-END
     Servers by AWS region. `size` is small, medium, large or an instance type. Without `network` a VPC is created with
     the range `cidr`. With it, `cidr` is the range of that VPC and `subnet_ids` has a private subnet for each of `zones`.
+    `disk_iops` and `disk_throughput` (MiB/s) raise gp3's 3000 and 125. `nat` is zonal for one gateway in the first
+    zone, or regional for one that spans the zones.
   END
   type = map(object({
-    cidr           = string
-    primaries      = optional(number, 1)
-    secondaries    = optional(number, 0)
-    analytics      = optional(number, 0)
-    size           = optional(string, "small")
-    analytics_size = optional(string)
-    disk_gb        = optional(number, 100)
-    zones          = optional(list(string), ["a", "b", "c"])
-    image          = optional(string)
-    kms_key        = optional(string)
+    cidr            = string
+    primaries       = optional(number, 1)
+    secondaries     = optional(number, 0)
+    analytics       = optional(number, 0)
+    size            = optional(string, "small")
+    analytics_size  = optional(string)
+    disk_gb         = optional(number, 100)
+    disk_iops       = optional(number)
+    disk_throughput = optional(number)
+    nat             = optional(string, "zonal")
+    zones           = optional(list(string), ["a", "b", "c"])
+    image           = optional(string)
+    kms_key         = optional(string)
     network = optional(object({
       vpc_id          = string
       subnet_ids      = list(string)
@@ -21,6 +26,10 @@ variable "regions" {
     }))
   }))
 
+  validation {
+    condition     = alltrue([for r in var.regions : contains(["zonal", "regional"], r.nat)])
+    error_message = "nat must be zonal or regional."
+  }
   validation {
     condition     = alltrue([for r in var.regions : r.network != null || can(regex("/(1[6-9]|2[0-4])$", r.cidr))])
     error_message = "The cidr of a new VPC must be between /16 and /24."
@@ -72,7 +81,7 @@ variable "domain" {
 }
 
 variable "package" {
-  description = "Path of a Linux archive from `make dist`. A change restarts the servers one at a time."
+  description = "Path or URL of a Linux archive from `make dist`. A change restarts the servers one at a time."
   type        = string
 }
 
@@ -95,13 +104,26 @@ variable "tls" {
 }
 
 variable "backup" {
-  description = "A systemd calendar (empty for no backups), and how many backups of each database to keep."
-  type        = object({ schedule = optional(string, "daily"), keep = optional(number, 14) })
-  default     = {}
+  description = <<-END
+    A systemd calendar (empty for no backups), how many backups of each database to keep, how long one run may take,
+    and for how many days a deleted or overwritten backup can be recovered.
+  END
+  type = object({
+    schedule     = optional(string, "daily")
+    keep         = optional(number, 14)
+    timeout      = optional(string, "20h")
+    history_days = optional(number, 14)
+  })
+  default = {}
+
+  validation {
+    condition     = contains(range(7, 91), var.backup.history_days)
+    error_message = "backup.history_days must be a whole number from 7 to 90."
+  }
 }
 
 variable "seed_buckets" {
-  description = "Other buckets that the servers may read seeds from, such as that of a cluster to be restored."
+  description = "Other buckets, in any region, that the servers may read seeds from, such as that of a cluster to be restored."
   type        = set(string)
   default     = []
 }
@@ -140,5 +162,44 @@ variable "force_destroy" {
 variable "client_vpcs" {
   description = "Other VPCs that should resolve the cluster's names."
   type        = list(object({ region = string, vpc_id = string }))
+  default     = []
+}
+
+variable "package_sha256" {
+  description = "SHA-256 of the archive, as in SHA256SUMS. A `package` that is a URL needs it."
+  type        = string
+  default     = null
+}
+
+variable "cluster_secret" {
+  description = "Secret that the servers share; generated if null. A change restarts them one at a time."
+  type        = string
+  default     = null
+  sensitive   = true
+}
+
+variable "accepted_secret" {
+  description = "The previous cluster secret, during a rotation."
+  type        = string
+  default     = null
+  sensitive   = true
+}
+
+variable "environment" {
+  description = "Environment variables of the servers, such as OTEL_TRACES_SAMPLER_ARG or OTEL_EXPORTER_OTLP_HEADERS."
+  type        = map(string)
+  default     = {}
+  sensitive   = true
+}
+
+variable "removed_servers" {
+  description = "Servers that the others deallocate and drop. A primary can leave `regions` only after that."
+  type        = set(string)
+  default     = []
+}
+
+variable "seed_kms_keys" {
+  description = "ARNs of the KMS keys that objects in seed_buckets are encrypted with."
+  type        = list(string)
   default     = []
 }

@@ -28,8 +28,8 @@ locals {
     })
   }
 
-  primaries = { for name, s in local.servers : name => s if s.kind == "primary" }
-  topology  = { primaries = length(local.primaries), secondaries = length(local.servers) - length(local.primaries) }
+  primaries = { for name, s in local.staying : name => s if s.kind == "primary" }
+  topology  = { primaries = length(local.primaries), secondaries = length(local.staying) - length(local.primaries) }
   quorum    = floor(local.topology.primaries / 2) + 1
 
   failure_domains = {

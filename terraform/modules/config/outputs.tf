@@ -9,6 +9,22 @@ output "servers" {
       var.survive, join("; ", local.fatal_failures), local.quorum,
     )
   }
+  precondition {
+    condition = length(local.unnamed_primaries) == 0
+    error_message = format(
+      "This plan would delete primaries with their data. If they should go, name them, and they are deallocated and dropped first: removed_servers = %s",
+      jsonencode(sort(setunion(var.removed_servers, local.unnamed_primaries))),
+    )
+  }
+  precondition {
+    condition     = local.keeps_a_primary && local.topology.primaries > 0
+    error_message = "This plan keeps none of the primaries. Add the new ones in one apply, and remove the old ones in the next."
+  }
+}
+
+output "staying" {
+  description = "The servers that are not in removed_servers."
+  value       = local.staying
 }
 
 output "files" {
@@ -37,6 +53,6 @@ output "topology" {
 output "analytics_region" {
   description = "The first region with analytics servers, else the first with secondaries, else null."
   value = try(flatten([
-    for kind in ["analytics", "secondary"] : [for s in local.servers : s.region if s.kind == kind]
+    for kind in ["analytics", "secondary"] : [for s in local.staying : s.region if s.kind == kind]
   ])[0], null)
 }

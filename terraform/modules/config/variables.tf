@@ -75,3 +75,20 @@ variable "otlp_endpoint" {
     error_message = "otlp_endpoint must be an http:// or https:// URL."
   }
 }
+
+variable "removed_servers" {
+  description = "Servers to deallocate and drop, whether or not they are still in `regions`."
+  type        = set(string)
+  default     = []
+
+  validation {
+    condition     = alltrue([for name in var.removed_servers : can(regex("^[a-z][a-z0-9-]*-(primary|secondary|analytics)-\\d+$", name))])
+    error_message = "removed_servers takes names of servers, such as eu-west-primary-1."
+  }
+}
+
+variable "existing_servers" {
+  description = "Servers that earlier applies have created."
+  type        = list(string)
+  default     = []
+}

@@ -5,8 +5,11 @@ resource "google_dns_managed_zone" "cluster" {
   visibility = "private"
 
   private_visibility_config {
-    networks {
-      network_url = local.network
+    dynamic "networks" {
+      for_each = concat([local.network], var.client_networks)
+      content {
+        network_url = networks.value
+      }
     }
   }
 }

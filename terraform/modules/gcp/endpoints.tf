@@ -1,6 +1,7 @@
 locals {
   endpoint_servers = { for name, s in local.servers : name => s if s.endpoint }
-  zone_regions     = merge([for s in local.endpoint_servers : { (s.zone) = s.region }]...)
+  # Empty zones keep their group: Terraform would delete it while the backend service still uses it.
+  zone_regions = merge([for region, zones in local.zones : { for z in distinct(zones) : "${region}-${z}" => region }]...)
 }
 
 resource "google_compute_instance_group" "zone" {
@@ -30,13 +31,14 @@ resource "google_compute_instance_group_membership" "server" {
   }
 }
 
+# When all of a region's servers fail it, the global record skips the region and the balancer uses them all.
 resource "google_compute_health_check" "ready" {
   project = var.project
   name    = var.name
 
   https_health_check {
     port         = local.client_ports.https
-    request_path = "/ready"
+    request_path = "/ready?quorum=true"
   }
 }
 

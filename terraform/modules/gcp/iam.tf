@@ -26,7 +26,7 @@ resource "google_storage_bucket_iam_member" "read" {
 
 # A server cannot write the packages or scripts that the others run.
 resource "google_storage_bucket_iam_member" "write" {
-  for_each = toset(["backups", "locks"])
+  for_each = toset(["backups", "locks", "status", "dropped"])
 
   bucket = google_storage_bucket.cluster.name
   role   = "roles/storage.objectUser"

@@ -22,7 +22,14 @@ module "machines" {
   tls            = var.tls
   settings       = var.settings
   otlp_endpoint  = var.otlp_endpoint
-  backup         = merge(var.backup, { uri = local.backup_uri })
+  backup         = merge(var.backup, { uri = local.backup_uri, region = lower(google_storage_bucket.cluster.location) })
+
+  package_sha256     = var.package_sha256
+  cluster_secret     = var.cluster_secret
+  accepted_secret    = var.accepted_secret
+  secret_environment = var.environment
+  removed_servers    = var.removed_servers
+  objects            = flatten([for listing in data.google_storage_bucket_objects.existing : listing.bucket_objects[*].name])
 
   cloud_functions = {
     for name in keys(local.servers) : name => templatefile("${path.module}/cloud.sh.tftpl", {

@@ -48,3 +48,14 @@ output "networks" {
   description = "Network and subnetwork of each region."
   value       = { for region, id in local.subnetworks : region => { network = local.network, subnetwork = id } }
 }
+
+output "cluster_secret" {
+  description = "The cluster secret. To rotate it, pass this value as accepted_secret."
+  value       = module.machines.secrets["cluster-secret"]
+  sensitive   = true
+}
+
+output "bucket_uri" {
+  description = "The argument of `graticule rollout`."
+  value       = trimsuffix(local.backup_uri, "/backups")
+}

@@ -6,7 +6,8 @@ variable "project" {
 variable "regions" {
   description = <<-END
     Servers by Google Cloud region. `size` is small, medium, large or a machine type. Without `subnetwork` one is
-    created with the range `cidr`. With it, `cidr` is that subnetwork's range.
+    created with the range `cidr`. With it, `cidr` is that subnetwork's range. With an arm64 package the three sizes
+    are T2A machines, which few regions have: elsewhere name a machine type.
   END
   type = map(object({
     cidr           = string
@@ -42,7 +43,7 @@ variable "network" {
 }
 
 variable "bucket_location" {
-  description = "Where packages and backups are stored, such as EU; by default the first region. Fixed at creation."
+  description = "Where packages and backups are stored, such as europe-west1 or EU. Set it if there are several regions. Fixed at creation."
   type        = string
   default     = null
 }
@@ -64,7 +65,7 @@ variable "domain" {
 }
 
 variable "package" {
-  description = "Path of a Linux archive from `make dist`. A change restarts the servers one at a time."
+  description = "Path or URL of a Linux archive from `make dist`. A change restarts the servers one at a time."
   type        = string
 }
 
@@ -87,9 +88,22 @@ variable "tls" {
 }
 
 variable "backup" {
-  description = "A systemd calendar (empty for no backups), and how many backups of each database to keep."
-  type        = object({ schedule = optional(string, "daily"), keep = optional(number, 14) })
-  default     = {}
+  description = <<-END
+    A systemd calendar (empty for no backups), how many backups of each database to keep, how long one run may take,
+    and for how many days a deleted or overwritten backup can be recovered.
+  END
+  type = object({
+    schedule     = optional(string, "daily")
+    keep         = optional(number, 14)
+    timeout      = optional(string, "20h")
+    history_days = optional(number, 14)
+  })
+  default = {}
+
+  validation {
+    condition     = contains(range(7, 91), var.backup.history_days)
+    error_message = "backup.history_days must be a whole number from 7 to 90."
+  }
 }
 
 variable "seed_buckets" {
@@ -127,4 +141,43 @@ variable "force_destroy" {
   description = "Whether destroying also deletes the backups, and skips the final snapshots of the data disks."
   type        = bool
   default     = false
+}
+
+variable "package_sha256" {
+  description = "SHA-256 of the archive, as in SHA256SUMS. A `package` that is a URL needs it."
+  type        = string
+  default     = null
+}
+
+variable "cluster_secret" {
+  description = "Secret that the servers share; generated if null. A change restarts them one at a time."
+  type        = string
+  default     = null
+  sensitive   = true
+}
+
+variable "accepted_secret" {
+  description = "The previous cluster secret, during a rotation."
+  type        = string
+  default     = null
+  sensitive   = true
+}
+
+variable "environment" {
+  description = "Environment variables of the servers, such as OTEL_TRACES_SAMPLER_ARG or OTEL_EXPORTER_OTLP_HEADERS."
+  type        = map(string)
+  default     = {}
+  sensitive   = true
+}
+
+variable "removed_servers" {
+  description = "Servers that the others deallocate and drop. A primary can leave `regions` only after that."
+  type        = set(string)
+  default     = []
+}
+
+variable "client_networks" {
+  description = "URLs of other VPC networks that should resolve the cluster's names."
+  type        = list(string)
+  default     = []
 }

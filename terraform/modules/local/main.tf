@@ -4,7 +4,8 @@ locals {
   directory = abspath(var.directory)
   script    = "${path.module}/servers.sh"
   password  = coalesce(var.admin_password, random_password.admin.result)
-  servers   = module.config.servers
+  secret    = coalesce(var.cluster_secret, random_password.cluster.result)
+  servers   = { for name, s in module.config.servers : name => s if !contains(var.removed_servers, name) }
   primaries = [for name, s in local.servers : name if s.kind == "primary"]
 
   # Ports follow from a region's name, not from its position, so that a new region moves no other.
@@ -27,11 +28,13 @@ locals {
 module "config" {
   source = "../config"
 
-  regions         = local.regions
-  survive         = var.survive
-  settings        = var.settings
-  region_settings = { for region, list in local.round_trips : region => { "server.cluster.emulated_round_trips" = list } }
-  otlp_endpoint   = var.otlp_endpoint
+  regions          = local.regions
+  survive          = var.survive
+  settings         = var.settings
+  region_settings  = { for region, list in local.round_trips : region => { "server.cluster.emulated_round_trips" = list } }
+  otlp_endpoint    = var.otlp_endpoint
+  removed_servers  = var.removed_servers
+  existing_servers = local.existing
 }
 
 resource "random_password" "admin" {
@@ -51,7 +54,7 @@ resource "random_password" "cluster" {
   special = false
 }
 
-# A server's identity and data. No change of configuration replaces it.
+# A server's folder. No change of configuration replaces it.
 resource "terraform_data" "server" {
   for_each = local.servers
 
@@ -60,19 +63,24 @@ resource "terraform_data" "server" {
   provisioner "local-exec" {
     interpreter = ["bash", local.script]
     command     = "create"
-    environment = {
-      SERVER = self.triggers_replace
-      AUTH   = "neo4j/${local.password}"
-      SECRET = random_password.cluster.result
-    }
+    environment = { SERVER = self.triggers_replace }
   }
 
   provisioner "local-exec" {
     when        = destroy
     interpreter = ["bash", "${path.module}/servers.sh"]
-    command     = "destroy"
+    command     = "release"
     environment = { SERVER = self.triggers_replace }
   }
+
+  lifecycle {
+    precondition {
+      condition     = !anytrue([for name in setintersection(local.leaving, local.unowned) : strcontains(name, "-primary-")])
+      error_message = "After an upgrade of this module, apply once before you remove a primary."
+    }
+  }
+
+  depends_on = [terraform_data.cluster, terraform_data.pinned]
 }
 
 resource "terraform_data" "configuration" {
@@ -84,7 +92,12 @@ resource "terraform_data" "configuration" {
     BINARY_HASH = filesha256(var.binary)
     HTTP        = each.value.http
     CONFIG      = module.config.files[each.key]
-    ENVIRONMENT = join("\n", [for k, v in module.config.environment[each.key] : "export ${k}='${v}'"])
+    ENVIRONMENT = join("\n", [for k, v in merge(module.config.environment[each.key], var.environment) : "export ${k}='${v}'"])
+
+    OWNER           = terraform_data.cluster.id
+    AUTH            = "neo4j/${local.password}"
+    SECRET          = local.secret
+    ACCEPTED_SECRET = var.accepted_secret == null ? "" : var.accepted_secret
   }
 
   provisioner "local-exec" {
@@ -94,7 +107,17 @@ resource "terraform_data" "configuration" {
   }
 }
 
-# The server in the global URI. It must not move to a new region, whose servers do not run yet at plan time.
+# The server in the global URI. It must not move to a new region, whose servers do not run yet at plan time. When it is
+# removed, another that runs takes over, and `converge` marks its folder.
+locals {
+  running_primaries = [for name in local.primaries : name if contains(local.existing, name)]
+  entry_name = concat(
+    [for name in local.running_primaries : name if fileexists("${local.directory}/${name}/entry")],
+    [for name in local.running_primaries : name if name == terraform_data.entry.output],
+    local.running_primaries, local.primaries,
+  )[0]
+}
+
 resource "terraform_data" "entry" {
   input = local.primaries[0]
 
@@ -116,6 +139,11 @@ resource "terraform_data" "processes" {
       NAMES     = join(" ", keys(local.servers))
       PRIMARIES = join(" ", local.primaries)
       DATABASE  = lookup(var.settings, "initial.dbms.default_database", "neo4j")
+      ENTRY     = local.entry_name
+
+      LEAVING         = join(" ", local.leaving)
+      MAX_PRIMARIES   = module.config.topology.primaries
+      MAX_SECONDARIES = module.config.topology.secondaries
     }
   }
 }

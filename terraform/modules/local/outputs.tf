@@ -1,5 +1,5 @@
 locals {
-  entry     = try(local.servers[terraform_data.entry.output], local.servers[local.primaries[0]])
+  entry     = local.servers[local.entry_name]
   endpoints = { for s in local.servers : s.region => s.bolt... if s.endpoint }
 }
 
@@ -41,4 +41,10 @@ output "topology" {
 output "servers" {
   description = "Region, zone, kind and addresses of each server, by name."
   value       = local.servers
+}
+
+output "cluster_secret" {
+  description = "The cluster secret. To rotate it, pass this value as accepted_secret."
+  value       = local.secret
+  sensitive   = true
 }

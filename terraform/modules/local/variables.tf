@@ -25,7 +25,7 @@ variable "binary" {
 }
 
 variable "directory" {
-  description = "Where each server gets a folder for its data and log. Destroying a server deletes its folder."
+  description = "Where each server gets a folder for its data and log. Fixed at creation."
   type        = string
   default     = ".graticule"
 }
@@ -82,4 +82,46 @@ variable "otlp_endpoint" {
   description = "URL of an OTLP/HTTP collector for traces."
   type        = string
   default     = null
+}
+
+variable "removed_servers" {
+  description = "Servers to deallocate, drop and delete. A plan that removes a primary is refused unless it is named here."
+  type        = set(string)
+  default     = []
+}
+
+variable "cluster_secret" {
+  description = "Secret that the servers share; generated if null. A change restarts them one at a time."
+  type        = string
+  default     = null
+  sensitive   = true
+
+  validation {
+    condition     = var.cluster_secret == null || can(regex("^\\S{20,}$", var.cluster_secret))
+    error_message = "cluster_secret needs at least 20 characters and no spaces: use `openssl rand -hex 32`."
+  }
+}
+
+variable "accepted_secret" {
+  description = "The previous cluster secret, during a rotation."
+  type        = string
+  default     = null
+  sensitive   = true
+
+  validation {
+    condition     = var.accepted_secret == null || can(regex("^\\S{20,}$", var.accepted_secret))
+    error_message = "accepted_secret needs at least 20 characters and no spaces: use `openssl rand -hex 32`."
+  }
+}
+
+variable "environment" {
+  description = "Environment variables of the servers, such as OTEL_TRACES_SAMPLER_ARG or OTEL_EXPORTER_OTLP_HEADERS."
+  type        = map(string)
+  default     = {}
+  sensitive   = true
+
+  validation {
+    condition     = alltrue([for k, v in var.environment : can(regex("^[A-Za-z_]\\w*$", k)) && !can(regex("['\\r\\n]", v))])
+    error_message = "An environment variable needs a plain name, and a value of one line without a single quote."
+  }
 }

@@ -5,6 +5,21 @@ locals {
   ca          = local.own_tls ? nonsensitive(var.tls.ca) : tls_self_signed_cert.ca.cert_pem
   private_key = local.own_tls ? var.tls.private_key : tls_private_key.server.private_key_pem
   year_hours  = 365 * 24
+
+  cluster_secret = coalesce(var.cluster_secret, random_password.cluster.result)
+  # A secret store takes no empty value.
+  secrets = {
+    auth            = "neo4j/${local.password}"
+    tls-key         = local.private_key
+    cluster-secret  = local.cluster_secret
+    accepted-secret = coalesce(var.accepted_secret, local.cluster_secret)
+    environment     = join("\n", concat(["# The input `environment`."], [for k, v in var.secret_environment : "${k}='${v}'"]))
+  }
+  # A machine checks what it fetches against these. The password, which may be guessable, has none.
+  secret_hashes = {
+    for name in ["tls-key", "cluster-secret", "accepted-secret", "environment"] :
+    name => nonsensitive(sha256(replace(local.secrets[name], "/\\n+$/", "")))
+  }
 }
 
 resource "random_password" "admin" {

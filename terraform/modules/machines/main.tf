@@ -5,14 +5,26 @@
 
 locals {
   servers      = module.config.servers
-  package_hash = filesha256(var.package)
+  staying      = module.config.staying
+  package_url  = strcontains(var.package, "://")
+  package_hash = local.package_url ? var.package_sha256 : filesha256(var.package)
   package_key  = "packages/${local.package_hash}.tar.gz"
   urls         = { for name, s in local.servers : name => "https://${s.host}:7473" }
 
-  # The first of these that is ready takes the backup.
+  # The first of these that is ready takes the backup. Those in the bucket's region come first.
   backup_order = flatten([
-    for kind in ["secondary", "analytics", "primary"] : [for name, s in local.servers : local.urls[name] if s.kind == kind]
+    for near in [true, false] : [
+      for kind in ["secondary", "analytics", "primary"] : [
+        for name, s in local.staying : local.urls[name] if s.kind == kind && (s.region == var.backup.region) == near
+      ]
+    ]
   ])
+
+  existing = flatten([for key in var.objects : regexall("^servers/(.+)\\.sh$", key)])
+  undropped_primaries = [
+    for name in local.existing : name if contains(var.removed_servers, name) && can(regex("-primary-\\d+$", name)) &&
+    !contains(keys(local.servers), name) && !contains(var.objects, "dropped/${name}")
+  ]
 
   # Two ranges overlap if one contains the first address of the other.
   overlaps = distinct(flatten([
@@ -22,17 +34,20 @@ locals {
     ]
   ]))
 
+  accepted_secret_variable = {
+    for name in ["NEO4J_server_cluster_accepted__secret_FILE"] :
+    name => "/etc/graticule/accepted-secret" if nonsensitive(var.accepted_secret != null)
+  }
+
   # Files of /etc/graticule. A change to any of them needs a restart.
   files = {
     for name in keys(local.servers) : name => {
       "graticule.conf" = module.config.files[name]
-      "public.crt"     = local.certificate
-      "ca.crt"         = local.ca
       "environment" = join("", [
         for k, v in merge(var.environment, module.config.environment[name], {
           NEO4J_AUTH_FILE                  = "/etc/graticule/auth"
           NEO4J_server_cluster_secret_FILE = "/etc/graticule/cluster-secret"
-        }) : "${k}='${v}'\n"
+        }, local.accepted_secret_variable) : "${k}='${v}'\n"
       ])
     }
   }
@@ -41,17 +56,28 @@ locals {
     for name, s in local.servers : name => {
       NAME            = name
       KIND            = s.kind
+      HOST            = s.host
       SELF            = local.urls[name]
-      PRIMARIES       = join(" ", [for other, o in local.servers : local.urls[other] if o.kind == "primary"])
-      SECONDARIES     = join(" ", [for other, o in local.servers : local.urls[other] if o.kind != "primary"])
-      PACKAGE         = local.package_key
+      PRIMARIES       = join(" ", [for other, o in local.staying : local.urls[other] if o.kind == "primary"])
+      SECONDARIES     = join(" ", [for other, o in local.staying : local.urls[other] if o.kind != "primary"])
+      PACKAGE         = local.package_url ? var.package : local.package_key
       PACKAGE_HASH    = local.package_hash
-      REVISION        = sha256(jsonencode([local.package_hash, local.files[name]]))
+      REVISION        = sha256(jsonencode([local.package_hash, local.files[name], [for k, hash in local.secret_hashes : hash if k != "tls-key"]]))
       FILES           = join(" ", [for file, content in local.files[name] : "${file}:${base64encode(content)}"])
+      CERTIFICATE     = base64encode(local.certificate)
+      CA              = base64encode(local.ca)
+      SECRET_HASHES   = join(" ", [for k, hash in local.secret_hashes : "${k}:${hash}"])
+      BACKUP_TIMEOUT  = var.backup.timeout
       BACKUP_URI      = var.backup.uri
       BACKUP_SCHEDULE = var.backup.schedule
       BACKUP_KEEP     = var.backup.keep
       BACKUP_ORDER    = join(" ", local.backup_order)
+
+      SERVERS           = join(" ", keys(local.servers))
+      REMOVED           = join(" ", var.removed_servers)
+      LEAVING_PRIMARIES = join(" ", [for other, o in local.servers : local.urls[other] if o.kind == "primary" && contains(var.removed_servers, other)])
+      MAX_PRIMARIES     = module.config.topology.primaries
+      MAX_SECONDARIES   = module.config.topology.secondaries
     }
   }
 }
@@ -63,6 +89,10 @@ module "config" {
   survive       = var.survive
   domain        = var.domain
   otlp_endpoint = var.otlp_endpoint
+
+  removed_servers  = var.removed_servers
+  existing_servers = local.existing
+
   settings = merge({
     "server.directories.data"              = "/var/lib/graticule/data"
     "server.bolt.tls_level"                = "REQUIRED"
@@ -76,5 +106,7 @@ module "config" {
     "dbms.ssl.policy.https.private_key"    = "tls-key"
     # Clients need to reach only their region's load balancer.
     "dbms.routing.default_router" = "SERVER"
+    # Longer than the load balancers take to notice a failing probe.
+    "server.shutdown.drain_time" = "20s"
   }, var.settings)
 }

@@ -6,6 +6,13 @@ output "servers" {
     condition     = length(local.overlaps) == 0
     error_message = "Regions cannot be connected because their CIDRs overlap: ${join("; ", local.overlaps)}."
   }
+  precondition {
+    condition = length(local.undropped_primaries) == 0
+    error_message = format(
+      "The cluster has not dropped %s yet. Apply removed_servers with them still in `regions`, wait for `graticule rollout`, then take them out.",
+      join(", ", local.undropped_primaries),
+    )
+  }
 }
 
 output "boot_scripts" {
@@ -27,18 +34,18 @@ output "update_scripts" {
 }
 
 output "package" {
-  description = "Object key and processor architecture of the package."
-  value       = { key = local.package_key, architecture = regex("(amd64|arm64)\\.tar\\.gz$", var.package)[0] }
+  description = "Object key and processor architecture of the package, and whether it must be uploaded."
+  value       = { key = local.package_key, upload = !local.package_url, architecture = regex("(amd64|arm64)\\.tar\\.gz$", var.package)[0] }
 }
 
 output "secret_names" {
   description = "Keys of `secrets`."
-  value       = toset(["auth", "cluster-secret", "tls-key"])
+  value       = toset(["auth", "cluster-secret", "accepted-secret", "tls-key", "environment"])
 }
 
 output "secrets" {
   description = "What the cloud's secret store must hold."
-  value       = { auth = "neo4j/${local.password}", cluster-secret = random_password.cluster.result, tls-key = local.private_key }
+  value       = local.secrets
   sensitive   = true
 }
 

@@ -27,12 +27,12 @@ variable "domain" {
 }
 
 variable "package" {
-  description = "Path of a Linux archive from `make dist`."
+  description = "Path or URL of a Linux archive from `make dist`."
   type        = string
 
   validation {
-    condition     = can(regex("_linux_(amd64|arm64)\\.tar\\.gz$", var.package)) && fileexists(var.package)
-    error_message = "package must be an existing *_linux_amd64.tar.gz or *_linux_arm64.tar.gz: run `make dist`."
+    condition     = can(regex("_linux_(amd64|arm64)\\.tar\\.gz$", var.package)) && (can(regex("^https?://", var.package)) ? true : fileexists(var.package))
+    error_message = "package must be a URL or an existing file, named *_linux_amd64.tar.gz or *_linux_arm64.tar.gz: run `make dist`."
   }
 }
 
@@ -44,12 +44,16 @@ variable "tls" {
 }
 
 variable "backup" {
-  description = "Where backups go, their systemd calendar (empty for none), and how many of each database are kept."
-  type        = object({ uri = string, schedule = string, keep = number })
+  description = "Where backups go, their systemd calendar (empty for none), how many of each database are kept, and the bucket's region."
+  type        = object({ uri = string, schedule = string, keep = number, timeout = optional(string, "20h"), region = optional(string, "") })
 
   validation {
     condition     = can(regex("^[\\w *:,./~-]*$", var.backup.schedule)) && can(regex("^[1-9]\\d*$", var.backup.keep))
     error_message = "backup.schedule must be a systemd calendar such as \"daily\", and backup.keep at least 1."
+  }
+  validation {
+    condition     = can(regex("^[1-9]\\d*(s|min|h|d)$", var.backup.timeout))
+    error_message = "backup.timeout must be a number with s, min, h or d."
   }
 }
 
@@ -93,4 +97,67 @@ variable "otlp_endpoint" {
   description = "URL of an OTLP/HTTP collector for traces."
   type        = string
   default     = null
+}
+
+variable "package_sha256" {
+  description = "SHA-256 of the archive, as in SHA256SUMS. A `package` that is a URL needs it."
+  type        = string
+  default     = null
+
+  validation {
+    condition     = var.package_sha256 == null ? !strcontains(var.package, "://") : can(regex("^[0-9a-f]{64}$", var.package_sha256))
+    error_message = "package_sha256 must be 64 lower-case hexadecimal digits, and a package that is a URL needs it."
+  }
+  validation {
+    condition     = var.package_sha256 == null || try(filesha256(var.package) == var.package_sha256, true)
+    error_message = "The package file has another checksum than package_sha256."
+  }
+}
+
+variable "cluster_secret" {
+  description = "Secret that the servers share; generated if null. A change restarts them one at a time."
+  type        = string
+  default     = null
+  sensitive   = true
+
+  validation {
+    condition     = var.cluster_secret == null || can(regex("^\\S{20,}$", var.cluster_secret))
+    error_message = "cluster_secret needs at least 20 characters and no spaces: use `openssl rand -hex 32`."
+  }
+}
+
+variable "accepted_secret" {
+  description = "The previous cluster secret, during a rotation."
+  type        = string
+  default     = null
+  sensitive   = true
+
+  validation {
+    condition     = var.accepted_secret == null || can(regex("^\\S{20,}$", var.accepted_secret))
+    error_message = "accepted_secret needs at least 20 characters and no spaces: use `openssl rand -hex 32`."
+  }
+}
+
+variable "secret_environment" {
+  description = "Environment variables of the servers, such as OTEL_TRACES_SAMPLER_ARG or OTEL_EXPORTER_OTLP_HEADERS."
+  type        = map(string)
+  default     = {}
+  sensitive   = true
+
+  validation {
+    condition     = alltrue([for k, v in var.secret_environment : can(regex("^[A-Za-z_]\\w*$", k)) && !can(regex("['\\r\\n]", v))])
+    error_message = "An environment variable needs a plain name, and a value of one line without a single quote."
+  }
+}
+
+variable "removed_servers" {
+  description = "Servers that the others deallocate and drop."
+  type        = set(string)
+  default     = []
+}
+
+variable "objects" {
+  description = "Keys of the bucket's objects under servers/ and dropped/, which tell what earlier applies have left."
+  type        = list(string)
+  default     = []
 }

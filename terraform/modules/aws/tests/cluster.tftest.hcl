@@ -15,7 +15,7 @@ variables {
   survive = "region"
   regions = {
     eu-west-1 = { cidr = "10.1.0.0/20", analytics = 1, analytics_size = "large" }
-    us-east-1 = { cidr = "10.2.0.0/20" }
+    us-east-1 = { cidr = "10.2.0.0/20", nat = "regional", disk_iops = 6000 }
     ap-south-1 = {
       cidr    = "10.3.0.0/16"
       zones   = ["a", "b"]
@@ -25,6 +25,10 @@ variables {
 }
 
 run "new_and_existing_networks" {
+  assert {
+    condition     = length(aws_eip.egress) == 1 && length(aws_vpc_endpoint.s3) == 2 && aws_ebs_volume.data["us-east-1-primary-1"].iops == 6000
+    error_message = "nat and disk_iops must have their effect."
+  }
   assert {
     condition     = length(aws_vpc.region) == 2 && aws_network_interface.server["ap-south-1-primary-1"].subnet_id == "subnet-a"
     error_message = "An existing VPC must be used as it is."

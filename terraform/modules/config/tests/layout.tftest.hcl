@@ -62,3 +62,40 @@ run "a_setting_is_one_line" {
   }
   expect_failures = [var.settings]
 }
+
+run "an_unnamed_primary_cannot_go" {
+  command = plan
+  variables {
+    existing_servers = ["eu-primary-1", "af-primary-1"]
+  }
+  expect_failures = [output.servers]
+}
+
+run "named_primaries_and_any_secondary_can_go" {
+  command = plan
+  variables {
+    existing_servers = ["eu-primary-1", "af-primary-1", "af-secondary-1"]
+    removed_servers  = ["af-primary-1", "eu-primary-2", "us-primary-2"]
+  }
+  assert {
+    condition     = output.topology == { primaries = 3, secondaries = 2 }
+    error_message = "The topology must cover only the servers that stay."
+  }
+}
+
+run "naming_does_not_lower_the_goal" {
+  command = plan
+  variables {
+    removed_servers = ["ap-primary-1"]
+  }
+  expect_failures = [output.servers]
+}
+
+run "one_primary_must_stay" {
+  command = plan
+  variables {
+    existing_servers = ["af-primary-1"]
+    removed_servers  = ["af-primary-1"]
+  }
+  expect_failures = [output.servers]
+}

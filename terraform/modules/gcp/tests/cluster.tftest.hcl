@@ -11,6 +11,9 @@ variables {
   project = "example"
   domain  = "graph.test"
   survive = "region"
+
+  bucket_location = "europe-west1"
+
   regions = {
     europe-west1 = { cidr = "10.1.0.0/20", analytics = 1 }
     us-east1     = { cidr = "10.2.0.0/20" }
@@ -51,6 +54,14 @@ run "three_regions" {
     condition     = length(google_compute_instance_group_membership.server) == 3
     error_message = "Analytics servers must stay out of the load balancers."
   }
+  assert {
+    condition     = length(google_compute_instance_group.zone) == 9
+    error_message = "Every zone needs a group, so that removing its last server deletes none."
+  }
+  assert {
+    condition     = strcontains(module.machines.update_scripts["us-east1-primary-1"], "BACKUP_ORDER='https://europe-west1-analytics-1")
+    error_message = "A server in the bucket's region must take the backup."
+  }
 }
 
 run "add_a_region" {
@@ -69,7 +80,15 @@ run "add_a_region" {
     error_message = "Existing servers must stay where they are."
   }
   assert {
-    condition     = google_storage_bucket.cluster.location == "asia-south1"
+    condition     = google_storage_bucket.cluster.location == "europe-west1"
     error_message = "The bucket must stay where it is."
   }
+}
+
+run "no_bucket_location" {
+  command = plan
+  variables {
+    bucket_location = null
+  }
+  expect_failures = [check.bucket_location]
 }

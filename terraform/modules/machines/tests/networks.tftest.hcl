@@ -43,3 +43,30 @@ run "other_zones" {
   }
   expect_failures = [terraform_data.pinned]
 }
+
+run "a_named_primary_must_be_dropped_first" {
+  command = plan
+  variables {
+    regions         = { eu = { primaries = 3, secondaries = 0, analytics = 0, zones = ["a"], cidr = "10.1.0.0/20" } }
+    removed_servers = ["eu-primary-4"]
+    objects         = ["servers/eu-primary-1.sh", "servers/eu-primary-4.sh"]
+  }
+  expect_failures = [output.servers]
+}
+
+run "secrets_change_the_revision_and_stay_out_of_the_script" {
+  command = plan
+  variables {
+    regions            = { eu = { primaries = 3, secondaries = 0, analytics = 0, zones = ["a"], cidr = "10.1.0.0/20" } }
+    secret_environment = { OTEL_EXPORTER_OTLP_HEADERS = "authorization=canary" }
+    before             = run.created.update_scripts["eu-primary-1"]
+  }
+  assert {
+    condition     = regex("REVISION='.*", output.update_scripts["eu-primary-1"]) != regex("REVISION='.*", var.before)
+    error_message = "The environment must be part of the revision."
+  }
+  assert {
+    condition     = !issensitive(output.update_scripts["eu-primary-1"]) && !strcontains(output.update_scripts["eu-primary-1"], "canary")
+    error_message = "No secret may reach the update script."
+  }
+}
