@@ -1,10 +1,16 @@
-.PHONY: dist image provider deploy-test deploy-test-quick
+.PHONY: install dist image provider deploy-test deploy-test-quick
 
 # Terraform and OpenTofu both look for providers here.
 PLUGIN_DIR ?= $(HOME)/.terraform.d/plugins
 PROVIDER_VERSION := 0.1.0
 PROVIDER_DIR = $(PLUGIN_DIR)/graticule.local/graticule/graticule/$(PROVIDER_VERSION)/$(shell go env GOOS)_$(shell go env GOARCH)
 
+PREFIX ?= $(if $(filter 0,$(shell id -u)),/usr/local,$(HOME)/.local)
+
+install: console ## build graticule into PREFIX/bin: ~/.local, or /usr/local for root
+	mkdir -p "$(DESTDIR)$(PREFIX)/bin"
+	go build -ldflags "-X main.version=$$(scripts/version)" -o "$(DESTDIR)$(PREFIX)/bin/graticule" ./cmd/graticule
+	@case ":$$PATH:" in *":$(PREFIX)/bin:"*) ;; *) echo "Add $(PREFIX)/bin to your PATH." ;; esac
 dist: build ## archives, deb and rpm packages and checksums in dist/: [VERSION=1.2.3 PLATFORMS=linux/amd64]
 	scripts/dist
 image: build ## the container image: [IMAGE=localhost/graticule ENGINE=podman]

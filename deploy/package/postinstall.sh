@@ -4,4 +4,7 @@ set -e
 id graticule > /dev/null 2>&1 ||
   useradd --system --user-group --home-dir /var/lib/graticule --shell /usr/sbin/nologin graticule
 [ -e /etc/graticule/environment ] || install -m 600 /dev/null /etc/graticule/environment
-if [ -d /run/systemd/system ]; then systemctl daemon-reload; fi
+if [ -d /run/systemd/system ]; then
+  systemctl daemon-reload
+  sysctl --quiet --system --pattern '^net\.core\.[rw]mem_max$' || true # a container may not set them
+fi

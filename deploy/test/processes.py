@@ -57,7 +57,7 @@ def eventually(condition: Callable[[], Any], timeout: float = 180) -> Any:
 
 def free_ports(count: int) -> int:
     """Returns the first of count unused ports, below those that the kernel hands out."""
-    for first in range(24000, 32000, count):
+    for first in range(int(os.environ.get("DEPLOY_TEST_PORT", 24000)), 32000, count):
         with contextlib.suppress(OSError):
             for port in range(first, first + count):
                 socket.create_server(("127.0.0.1", port)).close()

@@ -1,60 +1,16 @@
 """The scripts that the cloud modules render, run unchanged on stand-ins for their machines."""
 
 import base64
-import contextlib
 import hashlib
 import json
 import re
-from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from clients import checked_load, connect, rows, write_and_read
-from hosts import GATEWAY, Host
-from processes import ROOT, background, eventually, run
+from fleet import POLL, Fleet
+from hosts import GATEWAY
+from processes import BINARY, ROOT, background, eventually, run
 from workspace import Workspace
-
-POLL = "systemctl start graticule-update.service 2>&1"
-SETTLED = "grep -qx \"REVISION='$(cat /var/lib/graticule-update/settled)'\" /var/lib/graticule-update/update.sh"
-
-
-class Fleet(contextlib.ExitStack):
-    def __init__(self, network, directory, domain, env):
-        super().__init__()
-        self.network, self.directory, self.domain, self.env = network, directory, domain, env
-        self.hosts = {}
-
-    def boot(self, name, script):
-        """Starts a machine. Its data volume is a file that outlives it, and DNS stands in for the load balancers."""
-        names = [f"{name}.{self.domain}"]
-        if "analytics" not in name:
-            names += [f"{name.rsplit('-', 2)[0]}.{self.domain}", self.domain]
-        directory = self.directory / (f"{name}-replaced" if name in self.hosts else name)
-        host = self.hosts[name] = self.enter_context(Host(self.network, directory, *names))
-        host.env |= self.env
-        host.shell(script)
-        volume = self.directory / f"{name}.img"
-        host.shell(f"""
-            . /var/lib/graticule-update/cloud.sh
-            truncate -s 2G {volume}; mkdir -p /dev/disk/by-id; ln -s {volume} $DEVICE
-        """)
-
-    def on_all(self, action):
-        with ThreadPoolExecutor(len(self.hosts)) as pool:
-            return list(pool.map(action, self.hosts.values()))
-
-    def converge(self):
-        """Fires all update timers at once, so that they race for the lock, then in turn until all have settled."""
-        self.on_all(lambda host: host.shell(f"{POLL} || true"))
-        retry = f"{SETTLED} || {POLL} || true; {SETTLED} || echo unsettled"
-        eventually(lambda: "unsettled" not in "".join(host.shell(retry) for host in self.hosts.values()), 600)
-
-    def pids(self):
-        return self.on_all(lambda host: host.shell("cat /run/graticule.service.pid"))
-
-    def assert_restarted_one_at_a_time(self):
-        logs = "".join(self.on_all(lambda host: host.shell("cat /var/log/graticule.service.log")))
-        events = [event for _, event in sorted(re.findall(r"time=(\S+) level=INFO msg=(ready|stopping)\b", logs))]
-        assert events[len(self.hosts) :] == ["stopping", "ready"] * len(self.hosts)
 
 
 def next_version(package):
@@ -72,7 +28,7 @@ def aws(network, package, tmp_path_factory):
     tf = Workspace("terraform", tmp_path, "examples/aws")
     tf.env = {"AWS_ENDPOINT_URL": f"http://{GATEWAY}:5000", "AWS_ENDPOINT_URL_S3_CONTROL": "http://moto.test:5000"}
     tf.edit('region = "eu-west-1"', 'region = "eu-west-1"\ns3_use_path_style = true')
-    tf.edit('survive = "region"', 'survive = "region"\nforce_destroy = true')
+    tf.edit('survive = "region"', 'survive = "region"\nforce_destroy = true\nsettings = { "server.shutdown.drain_time" = "1s" }')
     tf.edit(", secondaries = 1", "")
     tf.set(package=str(package))
     with background(tmp_path / "moto.log", "python", ROOT / "deploy/test/aws_emulator.py", "-H", GATEWAY, "-p", 5000):
@@ -89,6 +45,13 @@ def test_aws_new_region_replaces_nothing(aws):
     aws.edit('ap-northeast-1 = { cidr = "10.4.0.0/20" }', "")
     assert set(plan.values()) == {"create", "update"}, plan
     assert [action for address, action in plan.items() if ".aws_instance." in address] == ["create"]
+
+
+def test_aws_refuses_to_delete_a_primary(aws):
+    aws.edit("ap-south-1 =", "ap-northeast-1 =")
+    refusal = aws("plan", fails=True)
+    aws.edit("ap-northeast-1 =", "ap-south-1 =")
+    assert 'removed_servers = ["ap-south-1-primary-1"]' in refusal
 
 
 def test_aws_scripts(aws, network, package, tmp_path):
@@ -115,11 +78,18 @@ def test_aws_scripts(aws, network, package, tmp_path):
         with connect(endpoints["global"], password, ca=ca) as driver, checked_load(driver):
             fleet.converge()
         fleet.assert_restarted_one_at_a_time()
+        assert run(BINARY, "rollout", outputs["bucket_uri"], env=aws.env).count("nothing") == len(fleet.hosts)
+
+        # What a server deletes stays as a version.
+        bucket = outputs["bucket_uri"].removeprefix("s3://")
+        run("aws", "s3", "rm", "--recursive", f"s3://{bucket}/backups", env=aws.env)
+        versions = json.loads(run("aws", "s3api", "list-object-versions", "--bucket", bucket, env=aws.env))["Versions"]
+        assert any(version["Key"].startswith("backups/neo4j-") for version in versions)
 
 
 def test_gcp(network, package, tmp_path):
     tf = Workspace("terraform", tmp_path, "modules/gcp")
-    tf.set(package=str(package))
+    tf.set(package=str(package), settings={"server.shutdown.drain_time": "1s"})
     events = map(json.loads, tf("test", "-verbose", "-json").splitlines())
     [state] = [event["test_state"] for event in events if event["type"] == "test_state"]
     outputs = {name: output["value"] for name, output in state["outputs"].items()}
@@ -130,7 +100,7 @@ def test_gcp(network, package, tmp_path):
 
     cloud, ca = tmp_path / "cloud", tmp_path / "ca.crt"
     ca.write_text(outputs["ca_certificate"])
-    for folder in ("servers", "packages", "locks", "secrets"):
+    for folder in ("servers", "packages", "locks", "status", "secrets"):
         (cloud / folder).mkdir(parents=True)
     for name, version in instances("google_secret_manager_secret_version").items():
         (cloud / f"secrets/graticule-{name}").write_text(version["secret_data"])

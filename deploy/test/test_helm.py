@@ -80,7 +80,8 @@ def test_one_release(kubelet, s3, tmp_path):
     values = {
         "auth": {"password": PASSWORD, "clusterSecret": SECRET}, "tls": {"existingSecret": "tls"},
         "analytics": {"replicas": 1}, "zoneSpread": "DoNotSchedule", "serviceMonitor": {"enabled": True},
-        "backup": {"destination": "s3://backups/helm"}, "env": s3,
+        "backup": {"destination": "s3://backups/helm"}, "env": s3, "drainSeconds": 1,
+        "networkPolicy": {"clients": [{"ipBlock": {"cidr": "10.0.0.0/8"}}]},
     }
     install("db", **values)
     eventually(kubelet.sync)
@@ -95,6 +96,9 @@ def test_one_release(kubelet, s3, tmp_path):
         assert len(kubelet.started) == 8 and kubelet.most_primaries_stopping == 1
         assert rows(driver, "SHOW SETTINGS 'db.transaction.timeout' YIELD value", "neo4j") == [["1h"]]
 
+    upgrade = ["helm", "upgrade", "db", ROOT / "deploy/helm/graticule", "--reuse-values"]
+    assert "auth.acceptedSecret" in run(*upgrade, "--set=auth.clusterSecret=another", fails=True)
+
     run("kubectl", "create", "job", "now", "--from=cronjob/db-backup")
     [pod] = eventually(lambda: get("pods", "-l", "job-name=now")["items"])
     assert "s3://backups/helm/neo4j-" in kubelet.start(pod)
@@ -107,7 +111,7 @@ def test_release_per_region(kubelet):
     hosts = {region: f"{region}-primary-0.db.test" for region in ("eu", "us", "ap")}
     for region, own in hosts.items():
         install(
-            region, region=region, auth={"existingSecret": "shared"}, primary={"replicas": 1},
+            region, region=region, auth={"existingSecret": "shared"}, primary={"replicas": 1}, drainSeconds=1,
             seeds=[host for host in hosts.values() if host != own],
             external={"domain": "db.test", "sourceRanges": ["10.0.0.0/8"]},
         )

@@ -20,6 +20,11 @@ def test_lifecycle(tool, tmp_path):
     try:
         tf("apply")
         assert tf.plan() == {}
+        # Two of three primaries give way to two new ones: the layout is sound, but the quorum's data would be deleted.
+        moved = {"eu-west": regions["eu-west"] | {"primaries": 0}, "ap-south": regions["ap-south"]}
+        tf.set(regions=moved | {"af-south": {"port": port + 300}, "sa-east": {"port": port + 100}})
+        assert 'removed_servers = ["eu-west-primary-1","us-east-primary-1"]' in tf("plan", fails=True)
+        tf.set(regions=regions)
         outputs = tf.outputs()
         with connect(outputs["endpoints"]["analytics"], user="app") as driver:
             eventually(lambda: write_and_read(driver, "orders") == port + 60)
@@ -36,6 +41,43 @@ def test_lifecycle(tool, tmp_path):
         for region, uri in tf.outputs()["endpoints"]["regional"].items():
             eventually(lambda uri=uri, region=region: 0 <= reading_port(uri) - regions[region]["port"] < 90)
         assert tf.plan() == {}
+    finally:
+        for log in tf.path.glob(".graticule/*/server.log"):
+            (tmp_path / f"{log.parent.name}.log").write_bytes(log.read_bytes())
+        tf("destroy")
+    assert not (tf.path / ".graticule").exists()
+    assert str(tf.path) not in run("ps", "-eww", "-o", "args")
+
+
+@pytest.mark.parametrize("tool", ["terraform", "tofu"])
+def test_replace_a_region_and_rotate_the_secret(tool, tmp_path):
+    port = free_ports(400)
+    regions = {"eu-west": {"port": port}, "us-east": {"port": port + 100}}
+    tf = Workspace(tool, tmp_path, "examples/local")
+    tf.edit("regions         = var.regions", "regions = var.regions\n# secrets")
+    # The region that goes has the server of the provider's URI, and the new one sorts first.
+    tf.set(regions=regions | {"ap-south": {"port": port + 200, "secondaries": 1}})
+    try:
+        tf("apply")
+        outputs = tf.outputs()
+        uri, password = outputs["endpoints"]["regional"]["eu-west"], outputs["admin_password"]
+        with connect(uri, password) as admin, checked_load(admin, "orders"):
+            tf.set(regions=regions | {"af-south": {"port": port + 300}}, removed_servers=["ap-south-primary-1"])
+            tf("apply")
+            names = ["af-south-primary-1", "eu-west-primary-1", "us-east-primary-1"]
+            hosting = "SHOW SERVERS YIELD name, hosting RETURN name, 'orders' IN hosting ORDER BY name"
+            assert rows(admin, hosting) == [[name, True] for name in names]
+            assert sorted(path.name for path in (tf.path / ".graticule").iterdir()) == names
+            assert tf.plan() == {}
+
+            old = (tf.path / ".graticule/eu-west-primary-1/secret").read_text()
+            tf.edit("# secrets", 'cluster_secret = "a-new-cluster-secret-for-the-tests"\n# secrets')
+            assert "set accepted_secret" in tf("apply", fails=True)
+            tf.edit("# secrets", f'accepted_secret = "{old}"')
+            tf("apply")
+            tf.edit(f'accepted_secret = "{old}"', "")
+            tf("apply")
+            assert not any(old in path.read_text() for path in tf.path.glob(".graticule/*/secrets.running"))
     finally:
         for log in tf.path.glob(".graticule/*/server.log"):
             (tmp_path / f"{log.parent.name}.log").write_bytes(log.read_bytes())

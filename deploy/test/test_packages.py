@@ -10,9 +10,21 @@ def test_checksums_and_rpm(package):
     assert "/usr/bin/graticule" in run("rpm", "-qlp", *package.parent.glob("*.rpm")).split()
 
 
+def test_the_same_commit_builds_the_same_files(package, tmp_path):
+    platform = "linux/" + package.name.removesuffix(".tar.gz").rsplit("_", 1)[1]
+    run(ROOT / "scripts/dist", env={"VERSION": "0.0.1", "PLATFORMS": platform, "DIST": str(tmp_path)}, umask=0o077)
+    assert (tmp_path / "SHA256SUMS").read_text() == (package.parent / "SHA256SUMS").read_text()
+
+
+def test_make_install(tmp_path):
+    run("make", "-C", ROOT, "install", f"PREFIX={tmp_path}")
+    assert run(ROOT / "scripts/version").strip() in run(tmp_path / "bin/graticule", "version")
+
+
 def test_installed_deb(network, package, tmp_path):
     with Host(network, tmp_path / "host", "deb.test") as host:
         host.shell(f"dpkg -i {package.parent}/*.deb")
+        assert "rmem_max" in host.shell("cat /usr/lib/sysctl.d/60-graticule.conf")
         assert "graticule 0.0.1 " in host.shell("graticule version")
         assert "graticule" not in host.shell("systemd-analyze verify graticule.service 2>&1")
 

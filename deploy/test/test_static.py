@@ -32,7 +32,11 @@ def test_chart_values():
     template = ["helm", "template", "db", CHART, "--set=auth.existingSecret=s"]
     rendered = run(*template, "--set-json", 'settings={"a.size": 2000000000, "dbms.routing.default_router": "CLIENT"}')
     assert "a.size=2000000000" in rendered and "default_router=SERVER" not in rendered
+    assert '"limits":{"memory":"8Gi"}' in run(*template, "--set=primary.resources.requests.memory=8Gi")
+    balanced = run(*template, "--set=service.type=LoadBalancer,service.sourceRanges={10.0.0.0/8}")
+    assert "sessionAffinity: None" in balanced and 'loadBalancerSourceRanges: ["10.0.0.0/8"]' in balanced
     for value, error in {
+        "service.sourceRanges={10.0.0.0/8}": "LoadBalancer",
         "auth.existingSecret=": "auth.password",
         "primary.replicas=0": "1 to 11 primaries",
         "primaries=3": "primaries",

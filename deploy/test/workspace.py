@@ -9,12 +9,15 @@ from processes import ROOT, run
 
 
 class Workspace:
-    def __init__(self, tool: str, scratch: Path, directory: str) -> None:
+    def __init__(self, tool: str, scratch: Path, directory: str, main: Path | None = None) -> None:
         self.tool = tool
         self.path = scratch / "terraform" / directory
         self.env: dict[str, str] = {}
         leftovers = shutil.ignore_patterns(".*", "*.tfstate*", "*.tfvars*")
         shutil.copytree(ROOT / "terraform", scratch / "terraform", ignore=leftovers)
+        if main:
+            self.path.mkdir()
+            shutil.copy(main, self.path / "main.tf")
         (scratch / "bin").symlink_to(ROOT / "bin")
         self("init")
 

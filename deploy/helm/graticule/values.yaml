@@ -8,6 +8,9 @@ auth:
   existingSecret: ""
   password: ""
   clusterSecret: ""
+  # The previous cluster secret, during a rotation. With existingSecret, put it there as `accepted-secret` and set `rotating`.
+  acceptedSecret: ""
+  rotating: false
 
 region: default
 clusterDomain: cluster.local
@@ -36,11 +39,16 @@ analytics:
   nodeSelector: {}
   tolerations: []
 
+# Gives a pool without a memory limit one equal to its request. Without a limit a server sizes itself for the whole node.
+limitMemory: true
+priorityClassName: ""
 storageClass: ""
 # DoNotSchedule enforces the spread over zones, but needs nodes with zone labels.
 zoneSpread: ScheduleAnyway
 # How long a stopping primary waits for all other primaries to be up and caught up.
 restartWaitSeconds: 120
+# How long a stopping server keeps serving while Services and load balancers take it out.
+drainSeconds: 15
 podAnnotations: {}
 serviceAccountAnnotations: {}
 
@@ -62,6 +70,25 @@ service:
   annotations: {}
   # Further names under which browsers reach it.
   hosts: []
+  # A pod without a quorum leaves the Service, unless no pod of the region has one. Turn this off to empty the Service
+  # then too, for a global load balancer that judges the region by it.
+  failOpen: true
+  # ClientIP keeps an HTTP transaction on its server. By default that, but None for a LoadBalancer, where some clouds refuse it.
+  sessionAffinity: ""
+  # For a LoadBalancer: the networks that may connect, and Cluster or Local.
+  sourceRanges: []
+  externalTrafficPolicy: ""
+
+# Each list holds NetworkPolicy peers, such as { namespaceSelector: ... } or { ipBlock: ... }.
+networkPolicy:
+  enabled: true
+  # Who reaches Bolt, HTTP and HTTPS; everybody if empty.
+  clients: []
+  # Who reaches the metrics port; everybody if empty.
+  monitoring: []
+  # The servers of other releases. If empty: this chart's pods in any namespace, or everybody with seeds,
+  # remoteSecondaries or external.domain.
+  peers: []
 
 # With a domain, each pod gets a load balancer and advertises POD.DOMAIN, to drivers and to other regions.
 external:
@@ -78,3 +105,7 @@ backup:
   destination: ""
   schedule: "0 3 * * *"
   keep: 14
+  # A run that takes longer is ended, so that it cannot hold up the next ones.
+  deadlineSeconds: 72000
+  nodeSelector: {}
+  tolerations: []

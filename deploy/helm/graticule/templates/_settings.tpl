@@ -28,6 +28,7 @@ initial.dbms.default_primaries_count: {{ $primaries }}
 initial.dbms.default_secondaries_count: {{ $secondaries }}
 initial.dbms.automatically_enable_free_servers: true
 dbms.routing.default_router: {{ if .Values.external.domain }}CLIENT{{ else }}SERVER{{ end }}
+server.shutdown.drain_time: {{ int .Values.drainSeconds }}s
 # The preStop hook reads the replication status, and must keep working after passwords have changed.
 dbms.security.cluster_status_auth_enabled: false
 {{- if .Values.serviceMonitor.enabled }}

@@ -10,12 +10,15 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 1
+      activeDeadlineSeconds: {{ .Values.backup.deadlineSeconds | default 72000 | int }}
       template:
         metadata:
           labels: {{- include "graticule.labels" . | nindent 12 }}
         spec:
           {{- include "graticule.pod" . | nindent 10 }}
           restartPolicy: Never
+          nodeSelector: {{ toJson .Values.backup.nodeSelector }}
+          tolerations: {{ toJson .Values.backup.tolerations }}
           containers:
             - name: backup
               {{- include "graticule.container" . | nindent 14 }}

@@ -6,8 +6,15 @@ metadata:
   annotations: {{ toJson .Values.service.annotations }}
 spec:
   type: {{ .Values.service.type }}
-  # An open HTTP transaction lives on one server.
-  sessionAffinity: ClientIP
+  {{- $balanced := eq .Values.service.type "LoadBalancer" }}
+  sessionAffinity: {{ .Values.service.sessionAffinity | default (ternary "None" "ClientIP" $balanced) }}
+  {{- with .Values.service.sourceRanges }}
+  {{- if not $balanced }}{{ fail "service.sourceRanges needs service.type LoadBalancer; otherwise use networkPolicy.clients" }}{{ end }}
+  loadBalancerSourceRanges: {{ toJson . }}
+  {{- end }}
+  {{- with .Values.service.externalTrafficPolicy }}
+  externalTrafficPolicy: {{ . }}
+  {{- end }}
   selector:
     {{- include "graticule.serverLabels" . | nindent 4 }}
     graticule/endpoint: "true"

@@ -2,6 +2,10 @@
 {{- range $kind := list "primary" "secondary" "analytics" }}
 {{- $pool := get $.Values $kind }}
 {{- if $pool.replicas }}
+{{- $resources := deepCopy ($pool.resources | default dict) }}
+{{- if and $.Values.limitMemory ($resources.requests).memory (not ($resources.limits).memory) }}
+{{- $_ := set $resources "limits" (merge (dict "memory" $resources.requests.memory) ($resources.limits | default dict)) }}
+{{- end }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -29,7 +33,8 @@ spec:
       annotations: {{ toJson $.Values.podAnnotations }}
     spec:
       {{- include "graticule.pod" $ | nindent 6 }}
-      terminationGracePeriodSeconds: {{ add $.Values.restartWaitSeconds 60 }}
+      terminationGracePeriodSeconds: {{ add $.Values.restartWaitSeconds (int $.Values.drainSeconds) 60 }}
+      priorityClassName: {{ $.Values.priorityClassName | default "" | quote }}
       nodeSelector: {{ toJson $pool.nodeSelector }}
       tolerations: {{ toJson $pool.tolerations }}
       topologySpreadConstraints:
@@ -51,6 +56,9 @@ spec:
               valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } }
             - { name: NEO4J_AUTH_FILE, value: /etc/graticule/auth }
             - { name: NEO4J_server_cluster_secret_FILE, value: /etc/graticule/cluster-secret }
+            {{- if or $.Values.auth.acceptedSecret $.Values.auth.rotating }}
+            - { name: NEO4J_server_cluster_accepted__secret_FILE, value: /etc/graticule/accepted-secret }
+            {{- end }}
             {{- with $.Values.otlpEndpoint }}
             - { name: OTEL_EXPORTER_OTLP_ENDPOINT, value: {{ quote . }} }
             - { name: OTEL_EXPORTER_OTLP_PROTOCOL, value: http/protobuf }
@@ -76,7 +84,7 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
-            httpGet: { path: /ready, port: http }
+            httpGet: { path: "/ready?quorum=true{{ if ne (toString $.Values.service.failOpen) "false" }}&failOpen=true{{ end }}", port: http }
             periodSeconds: 3
             timeoutSeconds: 3
           {{- if eq $kind "primary" }}
@@ -97,7 +105,7 @@ spec:
                   - {{ . }}:7474
                   {{- end }}
           {{- end }}
-          resources: {{ toJson $pool.resources }}
+          resources: {{ toJson $resources }}
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: secrets, mountPath: /etc/graticule, readOnly: true }
