@@ -97,14 +97,18 @@ func checksum(ctx context.Context, records pebble.Reader) ([32]byte, error) {
 	}
 	h := sha256.New()
 	var head []byte
+	begin := func(size int) {
+		head = binary.AppendUvarint(appendBytes(head[:0], it.Key()), uint64(size))
+		h.Write(head)
+	}
+	piece := func(b []byte) { h.Write(b) }
 	for it.First(); it.Valid() && ctx.Err() == nil; it.Next() {
 		if it.Key()[0] == prefixFormat { // depends on when a replica saved, not only on the log
 			continue
 		}
-		value := it.Value()
-		head = binary.AppendUvarint(appendBytes(head[:0], it.Key()), uint64(len(value)))
-		h.Write(head)
-		h.Write(value)
+		if err := streamValue(it, begin, piece); err != nil {
+			return [32]byte{}, errors.Join(err, it.Close())
+		}
 	}
 	return [32]byte(h.Sum(nil)), errors.Join(it.Close(), ctx.Err())
 }

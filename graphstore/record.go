@@ -3,11 +3,13 @@ package graphstore
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
 	"graticule/graph"
 	"graticule/graphstore/internal/paged"
+	"graticule/internal/headroom"
 	"graticule/replication"
 )
 
@@ -66,14 +68,33 @@ type recordReader struct {
 
 func (rr *recordReader) read(it *pebble.Iterator) (r row, err error) {
 	record, err := it.ValueAndErr()
-	if err == nil && len(it.Key()) != 9 {
+	if err == nil && len(it.Key()) != recordKeySize {
 		err = ErrDamaged
+	}
+	if err == nil && isChunked(it.Key(), record) {
+		return rr.readChunked(it)
 	}
 	if err == nil {
 		r, err = rr.decode(it.Key()[0], record)
 	}
 	if err != nil {
 		return "", fmt.Errorf("key %x: %w", it.Key(), err)
+	}
+	return r, nil
+}
+
+func (rr *recordReader) readChunked(it *pebble.Iterator) (r row, err error) {
+	key := slices.Clone(it.Key())
+	var record []byte
+	err = streamValue(it, func(size int) {
+		headroom.MakeRoom(3 * size) // as it is read, decoded and returned
+		record, rr.buf = make([]byte, 0, size), make([]byte, 0, size+size/256)
+	}, func(b []byte) { record = append(record, b...) })
+	if err == nil {
+		r, err = rr.decode(key[0], record)
+	}
+	if rr.buf = nil; err != nil {
+		return "", fmt.Errorf("key %x: %w", key, err)
 	}
 	return r, nil
 }

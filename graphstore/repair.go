@@ -52,6 +52,7 @@ func (s *Store) spanOf(damaged map[string]error) (span pebble.KeyRange, cause er
 // rewrite replaces all records in span by what the newest state holds, in one atomic step that reads none of the tables
 // inside the span. Saves wait meanwhile, and so does Apply once much is unsaved.
 func (s *Store) rewrite(ctx context.Context, span pebble.KeyRange, withoutApply func(func())) error {
+	span = wholeRecords(span)
 	var st *state
 	var metadata []pair
 	withoutApply(func() { // the commits that were seen must be those of st
@@ -67,7 +68,7 @@ func (s *Store) rewrite(ctx context.Context, span pebble.KeyRange, withoutApply 
 		return err
 	}
 	out := repairWriter{ctx: ctx, store: s}
-	err := errors.Join(st.eachKey(span, metadata, out.put), out.closeTable())
+	err := errors.Join(st.eachKey(span, metadata, s.recordWriter(out.put)), out.closeTable())
 	if err == nil {
 		s.damage.repairs.Add(1)
 		if len(out.paths) == 0 {
@@ -122,16 +123,15 @@ func (s *state) metadataIn(span pebble.KeyRange, seen *dedupe) (pairs []pair) {
 	return pairs
 }
 
-// eachKey calls put, in order, for the metadata and for each node and relationship in span.
-func (s *state) eachKey(span pebble.KeyRange, metadata []pair, put func(key, value []byte) error) (err error) {
+// eachKey calls w.put, in order, for the metadata and for each node and relationship in span.
+func (s *state) eachKey(span pebble.KeyRange, metadata []pair, w *recordWriter) (err error) {
 	defer paged.Catch(&err)
 	slices.SortFunc(metadata, func(a, b pair) int { return bytes.Compare(a.key, b.key) })
 	putBelow := func(prefix byte) {
 		for ; err == nil && len(metadata) > 0 && metadata[0].key[0] < prefix; metadata = metadata[1:] {
-			err = put(metadata[0].key, metadata[0].value)
+			err = w.put(metadata[0].key, metadata[0].value)
 		}
 	}
-	var record []byte
 	for i, rows := range []*rowTable{&s.nodes, &s.rels} {
 		prefix := recordPrefixes[i]
 		if putBelow(prefix); span.Start[0] > prefix {
@@ -147,8 +147,7 @@ func (s *state) eachKey(span pebble.KeyRange, metadata []pair, put func(key, val
 				break
 			}
 			if within(span, key) {
-				record = rows.get(id).appendRecord(record[:0])
-				err = put(key, record)
+				err = w.write(key, rows.get(id), 0)
 			}
 		}
 	}

@@ -191,7 +191,7 @@ func TestDamagedPages(t *testing.T) {
 	sound := newPatient(t, r)
 	readAll := func(p *patient) error {
 		st := p.state.Load()
-		return st.eachKey(allKeys, nil, func(_, _ []byte) error { return nil })
+		return st.eachKey(allKeys, nil, &recordWriter{put: func(_, _ []byte) error { return nil }})
 	}
 
 	p := sound.clone()

@@ -8,6 +8,7 @@ import (
 
 	"graticule/graph"
 	"graticule/graphstore/internal/paged"
+	"graticule/internal/headroom"
 )
 
 // A row is a node or relationship as pages hold it; "" is one that does not exist. It has the length of its head, the
@@ -134,10 +135,14 @@ func (w *rowWriter) begin(head []byte, props string, room int) row {
 // with returns r with an encoded value for key; null removes it.
 func (w *rowWriter) with(r row, key graph.KeyID, value []byte) row {
 	from, _, to := r.find(key)
+	inPlace := from == len(r) && len(w.last) == len(r) && &w.last[0] == &paged.Bytes(string(r))[0]
+	if size := len(r) + len(value); size >= chunkedMin && (!inPlace || size > cap(w.last)) {
+		headroom.MakeRoom(size)
+	}
 	if graph.Kind(value[0]) == graph.KindNull {
 		return row(paged.String(slices.Concat(paged.Bytes(string(r[:from])), paged.Bytes(string(r[to:])))))
 	}
-	if from != len(r) || len(w.last) != len(r) || &w.last[0] != &paged.Bytes(string(r))[0] {
+	if !inPlace {
 		const header = 6 // key and length, nearly always
 		w.last = append(make([]byte, 0, len(r)-(to-from)+header+len(value)), r[:from]...)
 	}

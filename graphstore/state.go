@@ -67,8 +67,9 @@ type touched struct {
 	tokens []touchedToken
 	schema bool
 
-	shrunk [2]shrinkage // of nodes and of relationships
-	logged int          // bytes of the log entries that made these changes
+	shrunk   [2]shrinkage // of nodes and of relationships
+	replaced replacedRows
+	logged   int // bytes of the log entries that made these changes
 }
 
 // join adds what another one holds, which is not used afterwards.
@@ -78,6 +79,7 @@ func (t *touched) join(o *touched) {
 	}
 	t.nodes, t.rels, t.tokens = append(t.nodes, o.nodes...), append(t.rels, o.rels...), append(t.tokens, o.tokens...)
 	t.schema, t.logged = t.schema || o.schema, t.logged+o.logged
+	t.replaced.join(o.replaced)
 	t.shrunk[0].join(o.shrunk[0])
 	t.shrunk[1].join(o.shrunk[1])
 }
@@ -233,6 +235,7 @@ func (s *state) storeNode(id graph.NodeID, before, after row, changed graph.KeyI
 	if s.touched != nil {
 		s.touched.nodes.add(id)
 		s.touched.shrunk[0].note(uint64(id), before, after)
+		s.touched.replaced.note(prefixNode, uint64(id), before)
 	}
 	s.reindex(false, uint64(id), before, after, changed)
 }
@@ -269,6 +272,7 @@ func (s *state) storeRel(id graph.RelID, before, after row, changed graph.KeyID)
 	if s.touched != nil {
 		s.touched.rels.add(id)
 		s.touched.shrunk[1].note(uint64(id), before, after)
+		s.touched.replaced.note(prefixRel, uint64(id), before)
 	}
 	s.reindex(true, uint64(id), before, after, changed)
 }

@@ -56,6 +56,9 @@ type Config struct {
 	// block or call the store. Without it, damage that the store cannot repair goes to OnFatal.
 	OnDamage func(Damage)
 
+	// Level returns the cluster's format level; nil means 1. From level 3 on, large records are saved in chunks.
+	Level func() replication.FormatLevel
+
 	// PageCache holds the graph and its indexes, and is shared between databases; nil means an own one of 256 MiB.
 	PageCache *PageCache
 }
@@ -412,12 +415,12 @@ func (s *Store) Hash() ([32]byte, error) {
 		return [32]byte{}, fmt.Errorf("read store: %w", err)
 	}
 	defer it.Close()
-	var length [8]byte
+	length := func(n int) { h.Write(binary.BigEndian.AppendUint64(nil, uint64(n))) }
 	for it.First(); it.Valid(); it.Next() {
-		for _, b := range [][]byte{it.Key(), it.Value()} {
-			binary.BigEndian.PutUint64(length[:], uint64(len(b)))
-			h.Write(length[:])
-			h.Write(b)
+		length(len(it.Key()))
+		h.Write(it.Key())
+		if err := streamValue(it, length, func(b []byte) { h.Write(b) }); err != nil {
+			return [32]byte{}, fmt.Errorf("read store: %w", err)
 		}
 	}
 	return [32]byte(h.Sum(nil)), it.Error()

@@ -27,7 +27,7 @@ var errBatchFull = errors.New("the records do not fit into a batch")
 func (s *Store) write(st *state, t *touched, seen []pair) error {
 	b := s.db.NewBatch()
 	s.unsaved.large = 0
-	err := st.eachChange(t, seen, func(key, value []byte) error {
+	err := st.eachChange(t, seen, s.recordWriter(func(key, value []byte) error {
 		switch s.unsaved.count(value); {
 		case b.Len()+len(value) > batchMax:
 			return errBatchFull
@@ -35,7 +35,7 @@ func (s *Store) write(st *state, t *touched, seen []pair) error {
 			return b.Delete(key, nil)
 		}
 		return b.Set(key, value, nil)
-	})
+	}))
 	if err == nil {
 		err = b.Commit(pebble.NoSync)
 	}
@@ -56,12 +56,12 @@ func (s *Store) ingest(st *state, t *touched, seen []pair) error {
 		return err
 	}
 	s.unsaved.large = 0
-	err = st.eachChange(t, seen, func(key, value []byte) error {
+	err = st.eachChange(t, seen, s.recordWriter(func(key, value []byte) error {
 		if s.unsaved.count(value); value == nil {
 			return w.Delete(key)
 		}
 		return w.Set(key, value)
-	})
+	}))
 	if err = errors.Join(err, w.Close()); err == nil {
 		err = s.db.Ingest(context.Background(), []string{dir.path(ingestName)})
 	}
@@ -88,22 +88,22 @@ func (u *unsaved) count(record []byte) {
 	}
 }
 
-// eachChange calls put once for each changed key, in order. A nil value is a deletion.
-func (s *state) eachChange(t *touched, seen []pair, put func(key, value []byte) error) (err error) {
+// eachChange calls w.put once for each changed key, in order. A nil value is a deletion.
+func (s *state) eachChange(t *touched, seen []pair, w *recordWriter) (err error) {
 	defer paged.Catch(&err)
 	pairs := s.changedMetadata(t, seen)
 	putBelow := func(prefix byte) {
 		for ; err == nil && len(pairs) > 0 && pairs[0].key[0] < prefix; pairs = pairs[1:] {
 			if len(pairs) == 1 || !bytes.Equal(pairs[0].key, pairs[1].key) { // the last change of a key counts
-				err = put(pairs[0].key, pairs[0].value)
+				err = w.put(pairs[0].key, pairs[0].value)
 			}
 		}
 	}
 	if putBelow(prefixNode); err == nil {
-		err = putRecords(prefixNode, t.nodes.sorted(), &s.nodes, put)
+		err = putRecords(prefixNode, t.nodes.sorted(), &s.nodes, t.replaced, w)
 	}
 	if putBelow(prefixRel); err == nil {
-		err = putRecords(prefixRel, t.rels.sorted(), &s.rels, put)
+		err = putRecords(prefixRel, t.rels.sorted(), &s.rels, t.replaced, w)
 	}
 	putBelow(0xff)
 	return err
@@ -126,16 +126,11 @@ func (s *state) changedMetadata(t *touched, seen []pair) []pair {
 	return pairs
 }
 
-func putRecords[ID ~uint64](prefix byte, ids []ID, rows *rowTable, put func(key, value []byte) error) error {
-	var key, buf []byte
+func putRecords[ID ~uint64](prefix byte, ids []ID, rows *rowTable, replaced replacedRows, w *recordWriter) error {
+	var key []byte
 	for _, id := range ids {
 		key = binary.BigEndian.AppendUint64(append(key[:0], prefix), uint64(id))
-		var record []byte
-		if r := rows.get(uint64(id)); r != "" {
-			buf = r.appendRecord(buf[:0])
-			record = buf
-		}
-		if err := put(key, record); err != nil {
+		if err := w.write(key, rows.get(uint64(id)), replaced[[recordKeySize]byte(key)]); err != nil {
 			return err
 		}
 	}

@@ -1,7 +1,10 @@
 package scale
 
 import (
+	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -80,6 +83,42 @@ func TestReplicasSmallerThanTheirLeader(t *testing.T) {
 	}
 	for _, s := range replicas {
 		t.Logf("peak %d MiB", s.killAndPeakMiB())
+	}
+}
+
+// Replicas with little memory follow values as large as an entry can be: as they are written, changed, and read again.
+func TestSmallReplicasOfLargeValues(t *testing.T) {
+	leader := newServer(t, 0, enableServers)
+	leader.start()
+	leader.await("neo4j", "RETURN 1", "1")
+	var replicas []*server
+	for _, role := range []string{"PRIMARY", "SECONDARY"} {
+		s := newServer(t, 400, enableServers, "initial.server.mode_constraint="+role, "dbms.cluster.endpoints="+leader.cluster)
+		s.mode = neo4j.AccessModeRead
+		s.start()
+		replicas = append(replicas, s)
+	}
+	leader.await("system", "ALTER DATABASE neo4j SET TOPOLOGY 2 PRIMARIES 1 SECONDARY", "")
+	leader.await("system", "SHOW DATABASE neo4j YIELD currentStatus", "online\nonline\nonline")
+	const values, mib = 4, 56
+	text := strings.Join(textBatch(0, mib), "")
+	for i := range values {
+		leader.write("neo4j", fmt.Sprintf("MERGE (n:Item {id: %d}) SET n.text = $x", i), text)
+	}
+	leader.write("neo4j", "MATCH (n:Item {id: 0}) SET n.updated = true", nil)
+	const query = "MATCH (n:Item {updated: true}) RETURN size(n.text), COUNT { (:Item) }"
+	for _, s := range replicas {
+		s.await("neo4j", query, fmt.Sprint(len(text), values))
+		t.Logf("peak %d MiB", s.killAndPeakMiB())
+		pages, err := filepath.Glob(filepath.Join(s.dir, "data", "databases", "*", "store", "pages.*"))
+		for _, file := range pages {
+			err = errors.Join(err, os.Remove(file))
+		}
+		check(t, err)
+		s.start()
+		s.await("neo4j", query, fmt.Sprint(len(text), values))
+		t.Logf("peak %d MiB while it rebuilt its pages", s.killAndPeakMiB())
+		s.start()
 	}
 }
 

@@ -48,6 +48,15 @@ func Allocate(n int) []byte {
 // AllocateNow is Allocate without the wait, for a caller that is about to copy a buffer and then give that up.
 func AllocateNow(n int) []byte { return allocate(n, func(int64) bool { return true }) }
 
+// MakeRoom collects garbage and shrinks caches before the caller allocates n bytes that it will keep, if that is much.
+func MakeRoom(n int) {
+	if n >= largeMin {
+		mu.Lock()
+		defer mu.Unlock()
+		makeRoom(n)
+	}
+}
+
 // allocate returns nil if there is no room, unless anyway, given the bytes of all large buffers, says to go on.
 func allocate(n int, anyway func(held int64) bool) []byte {
 	if n < largeMin {

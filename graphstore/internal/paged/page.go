@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"unsafe"
 	"weak"
+
+	"graticule/internal/headroom"
 )
 
 // A page is an immutable, non-empty byte string that is resident, in its file, or both. Only collections hold strong
@@ -87,6 +89,7 @@ func (p *page) load() string {
 	}
 	defer p.keepAlive()
 	f := p.frame
+	headroom.MakeRoom(int(p.size)) // which may evict pages, so before any lock
 	data, missed, err := p.read()
 	switch {
 	case err != nil:

@@ -3,6 +3,8 @@ package paged
 import (
 	"math/bits"
 	"sync/atomic"
+
+	"graticule/internal/headroom"
 )
 
 // tablePageMax is the size of a table's pages, except for those that hold one larger row.
@@ -169,6 +171,7 @@ func appendExtents(extents []extent, f *File, rows []string, from int) []extent 
 			end, size = end-1, size-2
 		}
 		padding := (end - from) % 2 * 2 // rows of 32-bit words stay aligned
+		headroom.MakeRoom(size)
 		b := make([]byte, 2*(end-from)+padding, size+padding)
 		for i, row := range rows[from:end] {
 			putUint16(b, 2*i, len(b))
