@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"io/fs"
 	"net"
 	"net/http"
 	"os"
@@ -252,12 +253,20 @@ func (n *Node) answerServers() (func(), error) {
 
 func (n *Node) openLogs() (func(), error) {
 	var err error
-	if n.local.Logs, err = consensus.OpenLogDB(consensus.LogConfig{Dir: n.local.Path("raft"), Room: n.local.Room, Wrote: n.wroteLog, Logger: n.local.Log}); errors.Is(err, syscall.EAGAIN) {
+	if n.local.Logs, err = consensus.OpenLogDB(consensus.LogConfig{Dir: n.local.Path("raft"), MustExist: n.wasVoter(), Room: n.local.Room, Wrote: n.wroteLog, Logger: n.local.Log}); errors.Is(err, syscall.EAGAIN) {
 		return nil, fmt.Errorf("another server runs on the data folder %s; give each one its own: %w", n.cfg.DataDir, err)
 	} else if err != nil {
 		return nil, err
 	}
 	return func() { n.local.Logs.Close() }, nil
+}
+
+// wasVoter reports whether a Raft group was ever opened on this data folder, which leaves a folder for its snapshots.
+func (n *Node) wasVoter() bool {
+	data := os.DirFS(n.cfg.DataDir)
+	system, _ := fs.Glob(data, "system/snapshots") // the patterns are valid
+	others, _ := fs.Glob(data, "databases/*/snapshots")
+	return len(system)+len(others) > 0
 }
 
 func (n *Node) openCatalog() (func(), error) {

@@ -183,7 +183,9 @@ func (c *compactor) run(ctx context.Context) {
 			pause = min(2*pause, time.Minute)
 			c.g.cfg.Logger.Warn("a snapshot is due and cannot be taken", "reason", why, "error", err, "retry", pause)
 		default:
-			pause = snapshotPause
+			if pause = snapshotPause; u.quiet || u.full {
+				c.g.log.reclaim()
+			}
 		}
 		select {
 		case <-ctx.Done():

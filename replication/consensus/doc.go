@@ -4,9 +4,11 @@
 // Data flow: Propose -> raft (log fsynced on a quorum) -> fsm.ApplyBatch ->
 // StateMachine.Apply, one call per batch -> Pending.Wait. All groups of a server
 // keep their logs in one LogDB, so that their fsyncs coalesce. A snapshot is a
-// checkpoint of the state machine, stored as an archive of its files. It travels on a
+// checkpoint of the state machine that shares its files (snapshots.go). It travels on a
 // connection of its own and resumes (snapshot_send.go, snapshot_receive.go); the log is
-// bounded in entries and in bytes (compaction.go). Large entries are stored in chunks (chunks.go).
+// bounded in bytes (retention.go, compaction.go), and deleted entries leave the disk (purge.go).
+// Large entries are stored in chunks (chunks.go). A log store that has lost synced records
+// does not open (wal.go, walfiles.go, manifest.go).
 //
 // Members talk in a format of their own (message.go, frame.go) over the connections
 // of a Network: wire asks and serves (wire.go, serve.go), entries go ahead of their
@@ -31,6 +33,6 @@
 // Goroutines: raft's own; of each Group one leader watcher, one compactor, one that waits for the
 // answers to proposals while there are any, one for each incoming connection, and one
 // for the answers of each pipeline; of a LogDB one for each write that is ahead of the
-// disk, which stays for the next.
+// disk, which stays for the next, and one that purges while there is something to.
 // It must not import graphstore, cypher or region.
 package consensus

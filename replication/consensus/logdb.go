@@ -33,6 +33,9 @@ type LogConfig struct {
 	Wrote   func(took time.Duration) // hears how long each synced write took; may be nil
 	Logger  *slog.Logger
 	OnFatal func(error) // must not return; nil logs and exits the process
+
+	// MustExist says that this server has had a log store, so that a missing one is lost, not new.
+	MustExist bool
 }
 
 // LogDB holds the raft logs and votes of all groups of a server.
@@ -62,7 +65,7 @@ func OpenLogDB(cfg LogConfig) (*LogDB, error) {
 	}
 	wal, err := openWALFiles(cfg.FS, cfg.Dir)
 	if err == nil {
-		err = wal.check()
+		err = errors.Join(wal.check(), wal.checkManifest())
 	}
 	if err != nil {
 		return nil, fmt.Errorf("open log store: %w", err)
@@ -70,11 +73,12 @@ func OpenLogDB(cfg LogConfig) (*LogDB, error) {
 	db, err := pebble.Open(cfg.Dir, &pebble.Options{
 		FS: cfg.Room.FS(wal), FormatMajorVersion: pebble.FormatValueSeparation, MemTableSize: 8 << 20, MemTableStopWritesThreshold: 4,
 		L0CompactionThreshold: 4, L0StopWritesThreshold: 1000, CacheSize: 2 << 20, Logger: logLogger{cfg},
+		ErrorIfNotExists: cfg.MustExist,
 		EventListener: &pebble.EventListener{DataCorruption: func(i pebble.DataCorruptionInfo) {
 			cfg.OnFatal(fmt.Errorf("%w: %s is damaged", ErrLogLost, i.Path))
 		}},
 	})
-	if durable.Damaged(err) {
+	if durable.Damaged(err) || errors.Is(err, pebble.ErrDBDoesNotExist) || errors.Is(err, pebble.ErrDBNotPristine) {
 		return nil, fmt.Errorf("%w: %v", ErrLogLost, err)
 	}
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 // ErrLogLost means that the log is damaged, or that the state machine has applied
 // entries that it does not hold, or others than it holds: this member may have
 // acknowledged what it no longer has, and must not vote.
-var ErrLogLost = errors.New("part of this server's raft log is lost, so it must not vote: start it with an empty data folder, and it joins the others as a new server; where there are no others, restore a backup")
+var ErrLogLost = errors.New("part of this server's raft log is lost, so it must not vote, and a restart does not help: start it with an empty data folder, and it joins the others as a new server; where there are no others, restore a backup")
 
 // ErrStateLost means that the state machine lacks entries which neither the log nor a sound snapshot has. Log and votes
 // are intact: the member can be opened once its state was copied from another.

@@ -28,6 +28,8 @@ type walFiles struct {
 	newest uint32
 	marked uint32 // 0 without a marker
 	wiping bool
+
+	manifest syncedManifest // as marked (manifest.go)
 }
 
 // walNumber returns the number of a file of the write-ahead log, or 0 for any other.
@@ -50,6 +52,7 @@ func openWALFiles(disk vfs.FS, dir string) (*walFiles, error) {
 	}
 	for _, name := range names {
 		w.newest, w.marked = max(w.newest, walNumber(name)), max(w.marked, numberIn(name, walMarker))
+		w.manifest.see(name)
 	}
 	w.marking.Store(w.marked > 0)
 	return w, err
@@ -62,7 +65,11 @@ func (w *walFiles) path(format string, number uint32) string {
 // Create makes a file.
 func (w *walFiles) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	if category != walCategory {
-		return w.FS.Create(name, category)
+		f, err := w.FS.Create(name, category)
+		if category == manifestCategory && err == nil {
+			f = &manifestFile{File: f, files: w, written: syncedManifest{number: numberIn(w.PathBase(name), manifestName)}}
+		}
+		return f, err
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -129,17 +136,19 @@ func (w *walFiles) wipe(flush func() error) error {
 	return err
 }
 
-// mark moves the marker to a file that holds synced records. It is not synced itself, and errors do not count: a marker
-// that lags only detects less.
+// mark moves the marker to a file that holds synced records.
 func (w *walFiles) mark(number uint32) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if number <= w.marked {
-		return
-	}
-	if w.Rename(w.path(walMarker, w.marked), w.path(walMarker, number)) == nil || w.empty(w.path(walMarker, number)) == nil {
+	if number > w.marked && w.moveMarker(fmt.Sprintf(walMarker, w.marked), fmt.Sprintf(walMarker, number)) {
 		w.marked = number
 	}
+}
+
+// moveMarker renames a marker, or makes it. It is not synced, and errors do not count: one that lags only detects less.
+func (w *walFiles) moveMarker(from, to string) (moved bool) {
+	from, to = w.PathJoin(w.dir, from), w.PathJoin(w.dir, to)
+	return w.Rename(from, to) == nil || w.empty(to) == nil
 }
 
 // markedFile is a file of the write-ahead log, which one goroutine writes and syncs.

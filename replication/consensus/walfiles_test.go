@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -99,5 +100,59 @@ func TestADroppedLogLeavesNoBytes(t *testing.T) {
 				t.Errorf("the other group has %d entries", last)
 			}
 		})
+	}
+}
+
+// Whatever happens to one file, the log store has every entry and vote, or says that it has not.
+func TestADamagedLogStoreForgetsNothingSilently(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "log")
+	l := must(OpenLogDB(LogConfig{Dir: dir}))
+	defer func() { _ = l.Close() }()
+	g := must(l.group("x"))
+	g.level = atLevel(replication.Level3)
+	const entries = 30
+	for i := uint64(1); i <= entries; i++ {
+		must(0, g.StoreLog(&raft.Log{Index: i, Term: 1, Data: noise(300)}))
+		if i == 8 || i == 16 { // too few for a compaction, which would change the files while they are copied
+			must(0, errors.Join(g.SetUint64([]byte("vote"), i), l.db.Flush()))
+		}
+	}
+	read := func(dir string) error {
+		var fatal atomic.Pointer[error]
+		l, err := OpenLogDB(LogConfig{Dir: dir, MustExist: true, OnFatal: func(err error) { fatal.Store(&err) }})
+		if err != nil {
+			return err
+		}
+		defer func() { _ = l.Close() }()
+		g, err := l.group("x")
+		for i := uint64(1); i <= entries && err == nil; i++ {
+			err = g.GetLog(i, new(raft.Log))
+		}
+		if err == nil {
+			var vote uint64
+			if vote, err = g.GetUint64([]byte("vote")); err == nil && vote != 16 {
+				err = errors.New("a vote is forgotten")
+			}
+		}
+		if cause := fatal.Load(); cause != nil {
+			return *cause
+		}
+		return err
+	}
+	if err := read(filepath.Join(t.TempDir(), "removed")); !errors.Is(err, ErrLogLost) {
+		t.Errorf("without its folder: %v", err)
+	}
+	for _, f := range must(os.ReadDir(dir)) {
+		for name, damage := range damages {
+			if must(f.Info()).Size() == 0 && name != "missing" {
+				continue
+			}
+			left := filepath.Join(t.TempDir(), "left") // by a crash
+			must(0, os.CopyFS(left, os.DirFS(dir)))
+			damage(filepath.Join(left, f.Name()))
+			if err := read(left); err != nil && !errors.Is(err, ErrLogLost) {
+				t.Errorf("%s %s: %v", f.Name(), name, err)
+			}
+		}
 	}
 }
