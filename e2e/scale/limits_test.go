@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -98,16 +99,17 @@ func TestSmallReplicasOfLargeValues(t *testing.T) {
 		s.start()
 		replicas = append(replicas, s)
 	}
-	leader.await("system", "ALTER DATABASE neo4j SET TOPOLOGY 2 PRIMARIES 1 SECONDARY", "")
-	leader.await("system", "SHOW DATABASE neo4j YIELD currentStatus", "online\nonline\nonline")
+	leader.await("system", "ALTER DATABASE neo4j SET TOPOLOGY 1 PRIMARY 1 SECONDARY", "")
+	leader.await("system", "SHOW DATABASE neo4j YIELD currentStatus", "online\nonline")
 	const values, mib = 4, 56
 	text := strings.Join(textBatch(0, mib), "")
 	for i := range values {
 		leader.write("neo4j", fmt.Sprintf("MERGE (n:Item {id: %d}) SET n.text = $x", i), text)
 	}
 	leader.write("neo4j", "MATCH (n:Item {id: 0}) SET n.updated = true", nil)
+	leader.await("system", "ALTER DATABASE neo4j SET TOPOLOGY 2 PRIMARIES 1 SECONDARY", "") // which loads from the log
 	const query = "MATCH (n:Item {updated: true}) RETURN size(n.text), COUNT { (:Item) }"
-	for _, s := range replicas {
+	for _, s := range slices.Backward(replicas) {
 		s.await("neo4j", query, fmt.Sprint(len(text), values))
 		t.Logf("peak %d MiB", s.killAndPeakMiB())
 		pages, err := filepath.Glob(filepath.Join(s.dir, "data", "databases", "*", "store", "pages.*"))
