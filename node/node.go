@@ -79,6 +79,7 @@ func New(cfg Config) (*Node, error) {
 	}
 	n := &Node{cfg: cfg}
 	n.local.Log, n.local.ConfiguredName, n.local.DataDir = n.recentLog.Tee(cfg.Logger), cfg.Name, cfg.DataDir
+	n.local.Log = observe.Throttled(n.local.Log, "replication keeps failing", "did not trust a server")
 	n.local.EmulatedRTT = emulated(cfg.Emulate).RTT
 	n.wire()
 	n.replicas.Init()
