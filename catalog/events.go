@@ -3,6 +3,8 @@ package catalog
 import (
 	"cmp"
 	"slices"
+
+	"graticule/replication"
 )
 
 // EventsMax is how many events the catalog keeps. It is rewritten whole with each command, so the log stays small.
@@ -40,7 +42,30 @@ func (s *State) record(events []Event) {
 			all = append(all, e)
 		}
 	}
+	if s.Level() >= replication.Level3 { // the catalog's own level, which rises at the same entry everywhere
+		all = thinned(thinned(all, EventElection, electionsKept), EventMove, movesKept)
+	}
 	s.Events = all[max(0, len(all)-EventsMax):]
+}
+
+// One lost server causes elections and moves for each of its databases. A full log drops those beyond these counts
+// first, so that they do not push out the events that explain them.
+const (
+	electionsKept = 48
+	movesKept     = 96
+)
+
+// thinned drops the earliest events of a kind while there are more than EventsMax in all, but keeps some of the kind.
+func thinned(events []Event, kind string, keep int) []Event {
+	count := 0
+	for _, e := range events {
+		count += btoi(e.Kind == kind)
+	}
+	drop := min(len(events)-EventsMax, count-keep)
+	return slices.DeleteFunc(events, func(e Event) bool {
+		drop -= btoi(e.Kind == kind)
+		return e.Kind == kind && drop >= 0
+	})
 }
 
 // MoveEvent describes a move and its reason.

@@ -61,6 +61,18 @@ func (s *State) Excludes(d *Database, server string) bool {
 	return srv != nil && !d.Policy.Allows(srv.Region)
 }
 
+// ResidencyViolation names the replicas of a database that are placed outside its allowed regions, as they are after
+// a server has changed its region; "" when there are none.
+func (s *State) ResidencyViolation(d *Database) string {
+	var all []string
+	for _, id := range d.Holders() {
+		if srv := s.Servers[id]; s.Excludes(d, id) {
+			all = append(all, fmt.Sprintf("region '%s' of %s is not allowed", srv.Region, srv.Name))
+		}
+	}
+	return strings.Join(all, ", ")
+}
+
 // PolicyError says what the cluster lacks to satisfy the policy of a database.
 type PolicyError struct{ Missing string }
 

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 )
@@ -33,12 +34,17 @@ const (
 type GroupStatus struct {
 	Voters  []string // as its leader has them; none when no leader answers
 	Loading []string // servers whose replica is placed but does not serve yet
+	// Unfit says, by server, why it should get no replica of this database, as the rest of a sentence about it.
+	Unfit map[string]string
+	// Stalled are the unfit servers whose new replica is given up.
+	Stalled []string
 }
 
 // Observation is the part of the cluster's condition that the catalog does not hold.
 type Observation struct {
 	Servers map[string]Liveness    // by id; Stable when absent
 	Groups  map[string]GroupStatus // by database id
+	Unfit   map[string]string      // like GroupStatus.Unfit, for all databases
 }
 
 // Settled is the observation of groups that have adopted their placement.
@@ -71,8 +77,11 @@ type Repair struct {
 // Repairs plans at most one move per database: replacing what is lost, enforcing the policy, and taking displaced
 // replicas back, in that order. It is pure and deterministic; repeating it on its own results converges.
 func (s *State) Repairs(seen Observation) []Repair {
-	p := planner{s: s, seen: seen, load: s.load(), loading: map[string]int{}}
+	p := planner{s: s, seen: seen, load: s.load(), loading: map[string]int{}, suspect: map[string]bool{}}
 	for _, group := range seen.Groups {
+		for id := range group.Unfit {
+			p.suspect[id] = true
+		}
 		for _, id := range group.Loading {
 			if seen.Servers[id] < Down {
 				p.loading[id]++
@@ -100,9 +109,10 @@ func (s *State) Repairs(seen Observation) []Repair {
 type planner struct {
 	s       *State
 	seen    Observation
-	load    map[string]int // replicas by server
-	loading map[string]int // store copies under way, by receiving server
-	copies  int            // their sum
+	load    map[string]int  // replicas by server
+	loading map[string]int  // store copies under way, by receiving server
+	copies  int             // their sum
+	suspect map[string]bool // servers that are unfit for some database
 }
 
 // reserve takes a copy slot on the server that receives a replica, if any does.
@@ -137,10 +147,10 @@ func (p *planner) step(d *Database) *Repair {
 		if slices.ContainsFunc(d.Voters, p.lost) && !p.quorate(d.Voters) {
 			return blocked(d, "no quorum: bring a majority of its primaries back, or recreate the database")
 		}
-		return nil
+		return p.evacuate(d)
 	}
-	// One voter at a time: while the group is still adopting the placement, only a newcomer that was lost on the
-	// way is replaced, for the change would never finish otherwise.
+	// One voter at a time: while the group is still adopting the placement, only a newcomer that was lost or has
+	// stalled is replaced, for the change would never finish otherwise.
 	joining := without(d.Voters, group.Voters...)
 	changing := len(joining) > 0 || len(group.Voters) != len(d.Voters)
 	replaceable := d.Holders()
@@ -160,7 +170,7 @@ func (p *planner) step(d *Database) *Repair {
 			return p.move(d, d.Role(id), id, to, reason)
 		}
 		if stuck == nil {
-			stuck = blocked(d, fmt.Sprintf("%s, and no server can take its %s", reason, d.Role(id)))
+			stuck = p.noTarget(d, id, reason)
 		}
 	}
 	if changing {
@@ -184,6 +194,46 @@ func blocked(d *Database, reason string) *Repair {
 	return &Repair{Move: Move{Database: d.ID}, Reason: reason}
 }
 
+// evacuate names a successor for a primary in an excluded region, when its group has no leader. That primary stays
+// closed until it has one, so its vote may be the missing one.
+func (p *planner) evacuate(d *Database) *Repair {
+	i := slices.IndexFunc(d.Voters, func(id string) bool { return p.s.Excludes(d, id) && !p.down(id) })
+	if i < 0 || !p.quorate(d.Voters) {
+		return nil
+	}
+	id := d.Voters[i]
+	if to := p.target(d, primary, id, nil); to != nil {
+		return p.move(d, primary, id, to, p.mustLeave(d, id))
+	}
+	return p.noTarget(d, id, p.mustLeave(d, id))
+}
+
+// noTarget reports a replica that cannot be replaced, and the servers that would take it if they were fit.
+func (p *planner) noTarget(d *Database, id, reason string) *Repair {
+	reason = fmt.Sprintf("%s, and no server can take its %s", reason, d.Role(id))
+	for _, srv := range p.s.Roster() {
+		if why := p.unfit(d, srv.ID); why != "" && srv.ID != id && p.eligible(d, d.Role(id), srv) {
+			reason += fmt.Sprintf("; %s %s", srv.Name, why)
+		}
+	}
+	return blocked(d, reason)
+}
+
+func (p *planner) unfit(d *Database, id string) string {
+	return cmp.Or(p.seen.Unfit[id], p.seen.Groups[d.ID].Unfit[id])
+}
+
+// eligible reports whether the catalog and the failure detector let a server get a replica in a role.
+func (p *planner) eligible(d *Database, role string, srv *Server) bool {
+	forbidden := "SECONDARY"
+	if role == secondary {
+		forbidden = "PRIMARY"
+	}
+	a := allocation{s: p.s, d: d}
+	promotes := role == primary && d.Role(srv.ID) == secondary
+	return a.takes(srv, forbidden) && p.seen.Servers[srv.ID] == Stable && (d.Role(srv.ID) == "" || promotes)
+}
+
 // mustLeave says why a replica cannot stay on its server; "" when it can.
 func (p *planner) mustLeave(d *Database, id string) string {
 	switch srv := p.s.Servers[id]; {
@@ -193,6 +243,8 @@ func (p *planner) mustLeave(d *Database, id string) string {
 		return srv.Name + " is lost"
 	case !d.Policy.Allows(srv.Region):
 		return fmt.Sprintf("region '%s' of %s is not allowed", srv.Region, srv.Name)
+	case slices.Contains(p.seen.Groups[d.ID].Stalled, id) && !p.inMaintenance(id):
+		return srv.Name + " " + p.unfit(d, id)
 	}
 	return ""
 }
@@ -297,19 +349,11 @@ func (p *planner) moveHome(d *Database) *Repair {
 func (p *planner) target(d *Database, role, from string, accept func(*Server) bool) *Server {
 	others, home := without(d.inRole(role), from), p.home(d, from)
 	others = slices.DeleteFunc(others, func(id string) bool { return role == primary && p.lost(id) })
-	forbidden, analytics := "SECONDARY", false
-	if role == secondary {
-		forbidden = "PRIMARY"
-		analytics = from != "" && slices.Contains(p.s.Servers[from].Tags, analyticsTag)
-	}
-	eligible := allocation{s: p.s, d: d}
+	analytics := role == secondary && from != "" && slices.Contains(p.s.Servers[from].Tags, analyticsTag)
 	var candidates []*Server
 	for _, srv := range p.s.Roster() {
-		promotes := role == primary && d.Role(srv.ID) == secondary
 		switch {
-		case !eligible.takes(srv, forbidden), p.seen.Servers[srv.ID] != Stable:
-			continue
-		case d.Role(srv.ID) != "" && !promotes, accept != nil && !accept(srv):
+		case !p.eligible(d, role, srv), p.unfit(d, srv.ID) != "", accept != nil && !accept(srv):
 			continue
 		case role == secondary && !p.s.admitsSecondary(d.Policy, srv, others):
 			continue
@@ -319,11 +363,13 @@ func (p *planner) target(d *Database, role, from string, accept func(*Server) bo
 	return first(candidates, func(srv *Server) []int {
 		return []int{
 			btoi(role == primary && !p.s.admitsPrimary(d.Policy, srv, others, len(d.Voters))),
+			btoi(p.suspect[srv.ID]),
 			btoi(slices.Contains(srv.Tags, analyticsTag) != analytics),
 			btoi(from != "" && srv.Region != home.Region),
 			p.s.sharing(RegionDomain, srv, others),
 			p.s.sharing(ZoneDomain, srv, others),
 			btoi(d.Role(srv.ID) != secondary), // a secondary has the data already
+			btoi(p.loading[srv.ID] >= copiesPerServer),
 			p.load[srv.ID],
 		}
 	})

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/cockroachdb/datadriven"
+
+	"graticule/replication"
 )
 
 // scene is a cluster on paper. Servers are named <region><number>, as eu1.
@@ -89,6 +91,8 @@ func TestPlacement(t *testing.T) {
 			for _, arg := range td.CmdArgs {
 				s.addServer(arg.Key, arg.Vals...)
 			}
+		case "relocate":
+			s.Servers[td.CmdArgs[0].Key].Region = list("to")[0]
 		case "system":
 			s.system = SystemGroup{Leader: list("voters")[0], Voters: list("voters"), Bootstrap: 3, Healing: true}
 		case "place":
@@ -116,6 +120,15 @@ func TestPlacement(t *testing.T) {
 			if seen := s.Settled(s.liveness); td.Cmd == "step" {
 				if td.HasArg("voting") {
 					seen.Groups["db"] = GroupStatus{Voters: list("voting"), Loading: list("loading")}
+				}
+				if td.HasArg("stalled") {
+					group := seen.Groups["db"]
+					group.Stalled, group.Unfit = list("stalled"), map[string]string{list("stalled")[0]: "makes no progress"}
+					seen.Groups["db"] = group
+				}
+				seen.Unfit = map[string]string{}
+				for _, id := range list("full") {
+					seen.Unfit[id] = "is full"
 				}
 				moves, blocked := s.round(seen)
 				return strings.Join(append(moves, blocked...), "\n")
@@ -199,5 +212,47 @@ func TestEventLogIsBoundedAndOrdered(t *testing.T) {
 		if e.Time != int64(EventsMax+i) {
 			t.Fatalf("event %d is of time %d", i, e.Time)
 		}
+	}
+}
+
+func TestOneRepairDoesNotPushOutItsCause(t *testing.T) {
+	s := newState()
+	s.FormatLevel = replication.Level3
+	cause := Event{Kind: EventServerDown}
+	s.record([]Event{cause})
+	for i := range int64(300) {
+		s.record([]Event{{Time: i, Kind: EventElection}, {Time: i, Kind: EventMove}})
+	}
+	if len(s.Events) != EventsMax || s.Events[0] != cause || s.Events[EventsMax-1].Time != 299 {
+		t.Errorf("%d events are kept, from %v to %v", len(s.Events), s.Events[0], s.Events[len(s.Events)-1])
+	}
+}
+
+func TestRepairsGoToTheNextTargetWhenTheBestIsBusy(t *testing.T) {
+	s := newScene()
+	for _, name := range []string{"eu1", "eu2", "eu3", "eu4", "eu5"} {
+		s.addServer(name)
+	}
+	for i := range 10 { // eu4 is the emptiest by far
+		id := strconv.Itoa(i)
+		s.Databases[id] = &Database{ID: id, Name: id, Primaries: 3, Voters: []string{"eu1", "eu2", "eu3"}}
+		s.Databases["x"+id] = &Database{ID: "x" + id, Name: "x" + id, Primaries: 1, Voters: []string{"eu5"}}
+	}
+	var targets []string
+	for _, r := range s.Repairs(s.Settled(map[string]Liveness{"eu3": Lost})) {
+		targets = append(targets, r.To)
+	}
+	if want := []string{"eu4", "eu4", "eu5", "eu5"}; !slices.Equal(targets, want) {
+		t.Errorf("the copies go to %v, want %v", targets, want)
+	}
+}
+
+func TestTheLastVoterOfSystemGetsASuccessor(t *testing.T) {
+	s := newScene()
+	s.addServer("eu1")
+	s.addServer("eu2")
+	s.Servers["eu1"].State = "Deallocating"
+	if r := s.SystemRepair(SystemGroup{Leader: "eu1", Voters: []string{"eu1"}, Bootstrap: 1}, nil); r == nil || r.To != "eu2" {
+		t.Errorf("the repair is %+v", r)
 	}
 }

@@ -77,6 +77,8 @@ func (s *State) SystemRepair(g SystemGroup, servers map[string]Liveness) *Repair
 	switch {
 	case best != nil && len(g.Voters) < size:
 		return change("", best.ID, fmt.Sprintf("the cluster is large enough for %d voters", size))
+	case best != nil && !slices.ContainsFunc(g.Voters, s.stays):
+		return change("", best.ID, "all voters are being removed")
 	case !g.Healing || worst == nil:
 		return nil
 	case len(g.Voters) > limit && p.lost(worst.ID) && (best == nil || len(standing) >= size || len(g.Voters)%2 == 0):
@@ -99,6 +101,12 @@ func (s *State) SystemRepair(g SystemGroup, servers map[string]Liveness) *Repair
 		}
 	}
 	return nil
+}
+
+// stays reports whether a server is not on its way out of the cluster. One that has not registered yet stays.
+func (s *State) stays(id string) bool {
+	srv := s.Servers[id]
+	return srv == nil || srv.State != "Deallocating" && srv.State != "Deallocated"
 }
 
 // first gives the server of the lowest rank, the earliest of equals; nil when there is none.
