@@ -168,11 +168,13 @@ func (a *administration) alterDatabase(cmd *ast.AlterDatabase) (outcome, error) 
 		if err != nil {
 			return outcome{}, err
 		}
-		x.Primaries, x.Secondaries, x.Founders = p, s, nil // a server that comes back must not found the group again
+		if x.Primaries, x.Secondaries = p, s; !sameServers(d.Voters, x.Voters) {
+			x.Founders = nil // a server that comes back must not found the group again
+		}
 		if d.Offline && len(cmd.Options) > 0 && slices.ContainsFunc(d.Holders(), func(id string) bool { return x.Role(id) == "" }) {
 			return outcome{}, invalidArgument("The options would move copies of database '%s', which is stopped. Start it first.", d.Name)
 		}
-		if err := a.led(d); err != nil {
+		if err := a.checkMoves(catalog.Placement{Database: d.ID, Voters: x.Voters, Readers: x.Readers}); err != nil {
 			return outcome{}, err
 		}
 	}
@@ -198,24 +200,6 @@ func (a *administration) placementNotes(d *catalog.Database, w ast.Wait) []statu
 		return append(a.cordoned(), notice.SingleCopy(d.Name))
 	}
 	return a.cordoned()
-}
-
-// led refuses to move copies of a database whose group has no leader: nobody could
-// hand the data over.
-func (a *administration) led(d *catalog.Database) error {
-	if state, _ := a.n.Catalog.State(); state.ByID(d.ID).ID == "" {
-		return status.New(invalidServer, "51N49", "The copies of database '%s' cannot be moved in the transaction that makes it. Commit it first.", d.Name)
-	}
-	until := time.Now().Add(local.ElectionPatience)
-	for !d.Offline && a.n.Replicas.MembersOf(a.ctx, d) == nil {
-		if time.Now().After(until) {
-			return status.New(invalidServer, "51N49", "The copies of database '%s' cannot be moved: it has no leader now, for too many of its primaries are away.", d.Name)
-		}
-		if !local.Sleep(a.ctx, local.DutyInterval) {
-			return context.Cause(a.ctx)
-		}
-	}
-	return nil
 }
 
 func (a *administration) alter(x *catalog.Database, w ast.Wait) (outcome, error) {

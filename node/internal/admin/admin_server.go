@@ -136,6 +136,9 @@ func (a *administration) dropServer(cmd *ast.DropServer) (outcome, error) {
 	case srv.State != "Deallocated" && srv.State != "Free":
 		return outcome{}, status.New(invalidServer, "51N44", "Unable to drop server '%s': it is %s, and has to be Deallocated. Run DEALLOCATE DATABASES FROM SERVER '%s' and wait until SHOW SERVERS says so.", srv.Name, srv.State, srv.Name)
 	}
+	if err := a.checkSystemQuorum(srv); err != nil {
+		return outcome{}, err
+	}
 	return a.change(catalog.Command{DropServer: srv.ID})
 }
 
@@ -189,7 +192,7 @@ func (a *administration) deallocate(cmd *ast.Deallocate) (outcome, error) {
 	case cmd.DryRun:
 		return a.movesOf(moves), nil
 	}
-	if err := a.allLed(places); err != nil {
+	if err := a.checkMoves(places...); err != nil {
 		return outcome{}, err
 	}
 	out, err := a.change(catalog.Command{Place: places, ChangeServers: changes})
@@ -205,21 +208,12 @@ func (a *administration) reallocate(dry bool) (outcome, error) {
 	case len(places) == 0:
 		return outcome{notes: append(a.cordoned(), notice.NothingReallocated())}, nil
 	}
-	if err := a.allLed(places); err != nil {
+	if err := a.checkMoves(places...); err != nil {
 		return outcome{}, err
 	}
 	out, err := a.change(catalog.Command{Place: places})
 	out.notes = a.cordoned()
 	return out, err
-}
-
-func (a *administration) allLed(places []catalog.Placement) error {
-	for _, p := range places {
-		if err := a.led(a.state.ByID(p.Database)); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // enableFree sets whether the cluster enables servers that join; those that are Free have joined.

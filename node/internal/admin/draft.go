@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"graticule/catalog"
@@ -37,7 +38,12 @@ type step struct {
 	// What takes long is done once.
 	hash   string            // of the password it sets
 	seeded *catalog.Database // whose seed is fetched
+	source string            // id of the database that the seed is a copy of
+	expiry time.Time         // after which that database may take commits again; zero without one
 }
+
+// expired tells whether the step has to be thought out again although the catalog is the same.
+func (s *step) expired() bool { return !s.expiry.IsZero() && time.Now().After(s.expiry) }
 
 // administration is the attempt to carry out one command on what the catalog
 // holds now.
@@ -114,7 +120,7 @@ func (d *Draft) add(ctx context.Context, c *commander, s *step) error {
 // were done.
 func (d *Draft) renew(ctx context.Context, c *commander) error {
 	state, position := c.n.Catalog.Basis()
-	if len(d.steps) > 0 && state == d.before {
+	if len(d.steps) > 0 && state == d.before && !slices.ContainsFunc(d.steps, (*step).expired) {
 		return nil
 	}
 	again := Draft{before: state, basis: position, state: state}

@@ -124,7 +124,7 @@ func (c *commander) plan(ctx context.Context, dry bool, think func(s *catalog.St
 		if dry || len(places) == 0 {
 			return out, nil
 		}
-		if err := a.allLed(places); err != nil {
+		if err := a.checkMoves(places...); err != nil {
 			return outcome{}, err
 		}
 		_, err = a.change(catalog.Command{Place: places})

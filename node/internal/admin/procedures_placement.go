@@ -62,9 +62,13 @@ func (n *Service) survivability(c *exec.ProcedureContext, _ []graph.Value) (rows
 		if d.Offline {
 			reason = "the database is stopped"
 		}
+		violation := state.ResidencyViolation(d)
+		if violation != "" {
+			reason = violation + "; " + reason
+		}
 		rows = append(rows, []graph.Value{
 			graph.String(d.Name), textOrNull(string(d.Policy.Survive)), graph.String(cmp.Or(string(survives), "nothing")),
-			graph.Bool(survives.Size() >= d.Policy.Survive.Size()), graph.String(reason),
+			graph.Bool(survives.Size() >= d.Policy.Survive.Size() && violation == ""), graph.String(reason),
 		})
 	}
 	return rows, nil

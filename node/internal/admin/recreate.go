@@ -1,8 +1,11 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -10,6 +13,7 @@ import (
 	"graticule/graph"
 	"graticule/node/internal/local"
 	"graticule/node/internal/replica"
+	"graticule/replication"
 	"graticule/status"
 )
 
@@ -71,36 +75,99 @@ func (a *administration) anew(name string, options *graph.Map) (*catalog.Databas
 		d.Language, d.ReadOnly = old.Language, old.ReadOnly
 		return d, a.fetchSeed(d, uri)
 	}
-	seeder, err := a.furthest(old, from)
-	if err != nil {
-		return nil, err
+	d := &catalog.Database{ID: local.NewUUID(), Name: old.Name, Incarnation: uint64(time.Now().UnixNano()), Primaries: p, Secondaries: s, Language: old.Language, ReadOnly: old.ReadOnly, Policy: policy}
+	if staged := a.step.seeded; staged != nil && a.step.source == old.ID && !a.step.expired() {
+		d.ID, d.Incarnation = staged.ID, staged.Incarnation
+		return d, a.placeAround(d, staged.Seeder)
 	}
-	d := &catalog.Database{ID: local.NewUUID(), Name: old.Name, Incarnation: uint64(time.Now().UnixNano()), Primaries: p, Secondaries: s, Language: old.Language, ReadOnly: old.ReadOnly, Seeder: seeder, Policy: policy}
-	standing := catalog.Database{ID: old.ID, Name: old.Name, Voters: []string{seeder}, Policy: policy}
-	if d.Voters, d.Readers, err = a.state.Allocate(&standing, p, s, a.n.Replicas.Silent(a.ctx, a.state)...); err != nil {
-		return nil, err
+	stage := func(ctx context.Context, all replica.Holdings) error { return a.stageCopy(ctx, old, d, all, from) }
+	var err error
+	if a.state.Level() >= replication.Level3 {
+		err = a.n.Replicas.Hold(a.ctx, old, stage)
+	} else {
+		err = stage(a.ctx, openReplicas(a.n.Replicas.Statuses(a.ctx), old))
 	}
-	if !slices.Contains(d.Voters, seeder) {
-		return nil, status.New(invalidServer, "51N50", "Server '%s', whose copy would be the seed, may not hold primaries of database '%s'. Change its options by ALTER SERVER, or back that copy up and give it as seedURI.", a.state.Servers[seeder].Name, old.Name)
+	if err != nil && status.As(err) == nil && !unplaceable(err) {
+		return nil, status.New(status.ExecutionFailed, "50N42", "Failed to recreate the specified database '%s', which is unchanged: %v.", old.Name, err)
 	}
-	d.Founders = d.Voters
-	payload, err := json.Marshal(replica.Seed{Copy: old.ID, Incarnation: d.Incarnation})
-	if err != nil {
-		return nil, err
-	}
-	return d, a.n.Replicas.StageAt(a.ctx, seeder, d.ID, payload)
+	a.step.seeded, a.step.source, a.step.expiry = d, old.ID, time.Now().Add(replica.HoldMargin)
+	return d, err
 }
 
-// furthest gives the server whose copy of a database has the most.
-func (a *administration) furthest(d *catalog.Database, from []string) (string, error) {
-	best, most := "", uint64(0)
-	for id, copies := range a.n.Replicas.Statuses(a.ctx) {
-		if c, ok := copies[d.ID]; ok && c.Applied > most && (len(from) == 0 || slices.Contains(from, id)) {
-			best, most = id, c.Applied
+func unplaceable(err error) bool {
+	_, topology := errors.AsType[*catalog.TopologyError](err)
+	_, policy := errors.AsType[*catalog.PolicyError](err)
+	return topology || policy
+}
+
+// stageCopy places d around the most advanced replica of old, and has that made its seed.
+func (a *administration) stageCopy(ctx context.Context, old, d *catalog.Database, all replica.Holdings, from []string) error {
+	seeder, err := furthest(a.state, old, all, from)
+	if err != nil {
+		return err
+	}
+	if err := a.placeAround(d, seeder); err != nil {
+		return err
+	}
+	payload, err := json.Marshal(replica.Seed{Copy: old.ID, Incarnation: d.Incarnation})
+	if err != nil {
+		return err
+	}
+	if err := a.n.Replicas.StageAt(ctx, seeder, d.ID, payload); err != nil {
+		return fmt.Errorf("server '%s' cannot make a seed of its copy: %w", a.state.ServerName(seeder), err)
+	}
+	return nil
+}
+
+// placeAround places a new database so that the server with its seed is a founder.
+func (a *administration) placeAround(d *catalog.Database, seeder string) (err error) {
+	standing := catalog.Database{Name: d.Name, Voters: []string{seeder}, Policy: d.Policy}
+	silent := a.n.Replicas.Silent(a.ctx, a.state)
+	if d.Voters, d.Readers, err = a.state.Allocate(&standing, d.Primaries, d.Secondaries, silent...); err != nil {
+		return err
+	}
+	if !slices.Contains(d.Voters, seeder) {
+		return status.New(invalidServer, "51N50", "Server '%s', whose copy would be the seed, may not hold primaries of database '%s'. Change its options by ALTER SERVER, or back that copy up and give it as seedURI.", a.state.ServerName(seeder), d.Name)
+	}
+	d.Founders, d.Seeder = d.Voters, seeder
+	return nil
+}
+
+// openReplicas stands in for Hold below format level 3, where only the applied index of open replicas is known. A
+// primary that has applied nothing may still have a log.
+func openReplicas(answers statuses, d *catalog.Database) replica.Holdings {
+	all := replica.Holdings{}
+	for id, copies := range answers {
+		if c, open := copies[d.ID]; open && (c.Applied > 0 || d.Role(id) == "primary" && !c.Copying.Active) {
+			all[id] = replica.Holding{Files: true, Last: replication.Position{Index: c.Applied + 1}}
 		}
 	}
-	if best == "" {
-		return "", status.New(invalidServer, "51N50", "Failed to recreate the specified database '%s': no server answers that has an open copy of it. Start one, or give a backup as seedURI.", d.Name)
+	return all
+}
+
+// furthest gives the server whose copy of a database has the most, among some servers if any are named. It never
+// passes over a copy that has more and cannot be used, for that one is deleted too.
+func furthest(state *catalog.State, d *catalog.Database, all replica.Holdings, from []string) (string, error) {
+	candidates := slices.DeleteFunc(state.Roster(), func(srv *catalog.Server) bool {
+		return all[srv.ID].Last.Index == 0 || len(from) > 0 && !slices.Contains(from, srv.ID)
+	})
+	if len(candidates) == 0 {
+		return "", status.New(invalidServer, "51N50", "Failed to recreate the specified database '%s': no server answers that has a copy of it. Start one, or give a backup as seedURI.", d.Name)
 	}
-	return best, nil
+	usable := func(srv *catalog.Server) int {
+		switch {
+		case all[srv.ID].Problem != "":
+			return 0
+		case srv.Mode == "SECONDARY", srv.State != "Enabled" && srv.State != "Cordoned", !srv.MayHold(d.Name), state.Excludes(d, srv.ID):
+			return 1
+		}
+		return 2
+	}
+	best := slices.MaxFunc(candidates, func(a, b *catalog.Server) int {
+		return cmp.Or(replica.ComparePositions(all[a.ID].Last, all[b.ID].Last), usable(a)-usable(b))
+	})
+	if problem := all[best.ID].Problem; problem != "" {
+		return "", status.New(invalidServer, "51N50", "Failed to recreate the specified database '%s': the most advanced copy, on server '%s', cannot be used: %s. Repair it, or give up its commits by naming other seedingServers or a seedURI.", d.Name, best.Name, problem)
+	}
+	return best.ID, nil
 }

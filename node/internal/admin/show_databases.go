@@ -2,6 +2,7 @@ package admin
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -104,7 +105,7 @@ func (c *commander) copies(state *catalog.State, d *catalog.Database, st map[str
 	for _, h := range holders {
 		cs := st[h][d.ID]
 		newest = max(newest, cs.Applied)
-		if cs.Status == "online" {
+		if cs.Status == "online" || cs.Status == replica.Leaderless {
 			online[d.Role(h)]++
 		}
 	}
@@ -123,6 +124,9 @@ func (c *commander) copies(state *catalog.State, d *catalog.Database, st map[str
 			}
 		case !known && st[h] == nil:
 			current, message, address, role = "unknown", "Server is unavailable", graph.Null, graph.String("unknown")
+		case !known && state.Excludes(d, h):
+			current, role = "offline", graph.String("unknown")
+			message = fmt.Sprintf("The database does not allow region '%s' of this server", state.Servers[h].Region)
 		case !known:
 			current, role = "starting", graph.String("unknown")
 			if why := st[h][local.SystemGroup].Unopened[d.ID]; why != "" {
@@ -131,6 +135,8 @@ func (c *commander) copies(state *catalog.State, d *catalog.Database, st map[str
 					message = "The copy is closed until the server restarts or dbms.unquarantineDatabase is called: " + why
 				}
 			}
+		case cs.Status == replica.Leaderless:
+			message = "This primary knows no leader and takes no writes: a majority of the primaries must reach each other"
 		case cs.Halted:
 			message = "Replication is paused"
 		case cs.Copying.Active:

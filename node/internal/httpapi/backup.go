@@ -11,7 +11,7 @@ import (
 
 // serveBackup writes a database as it stands on this server (docs/format/backup.md),
 // with everything that was committed before. With `?stale=true` it does not ask a
-// leader: for databases that have none any more.
+// leader, and includes all of the log: for databases that have no leader any more.
 func (n *Server) serveBackup(w http.ResponseWriter, r *http.Request) {
 	state, _ := n.Catalog.State()
 	def := state.Find(r.PathValue("database"))
@@ -28,17 +28,23 @@ func (n *Server) serveBackup(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, fmt.Sprintf("This server has no open copy of database %q. Ask one of %s.", def.Name, strings.Join(holders, ", ")), http.StatusMisdirectedRequest)
 		return
 	}
-	if err := d.AwaitLoaded(r.Context()); err != nil {
-		http.Error(w, err.Error(), http.StatusServiceUnavailable)
-		return
+	stale := r.FormValue("stale") == "true"
+	if !stale || !d.Replayable() {
+		if err := d.AwaitLoaded(r.Context()); err != nil {
+			http.Error(w, err.Error(), http.StatusServiceUnavailable)
+			return
+		}
 	}
-	if r.FormValue("stale") != "true" {
+	write := d.WriteBackup
+	if stale {
+		write = func(w http.ResponseWriter) (bool, error) { return d.WriteStaleBackup(r.Context(), w) }
+	} else {
 		if err := d.AwaitNow(r.Context()); err != nil {
 			http.Error(w, fmt.Sprintf("It is not known whether this copy has all commits of database %q (%v). Try again, or take it as it is: graticule backup --stale, or ?stale=true.", def.Name, err), http.StatusServiceUnavailable)
 			return
 		}
 	}
-	began, err := d.WriteBackup(w)
+	began, err := write(w)
 	switch {
 	case err == nil:
 		n.backupSent(r, def.Name)

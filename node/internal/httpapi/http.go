@@ -116,7 +116,7 @@ func (n *Server) clusterCopy(name string) (clusterCopy, bool) {
 		return clusterCopy{}, false
 	}
 	d := n.Replicas.Get(def.ID)
-	if d == nil {
+	if d == nil || d.Withheld() {
 		return clusterCopy{}, false
 	}
 	return clusterCopy{d.Group, d.Store.Applied().Index, d.Copying(), !d.Store.IndexesLoaded(), d.Stalled()}, true

@@ -14,6 +14,7 @@ import (
 	"graticule/node/internal/readiness"
 	"graticule/node/internal/replica"
 	"graticule/queryapi"
+	"graticule/replication"
 	"graticule/replication/consensus"
 )
 
@@ -60,6 +61,7 @@ type System interface {
 
 // Replicas is the part of replica.Set that this package calls.
 type Replicas interface {
+	CatalogWithLog(ctx context.Context) (*catalog.State, replication.Position, error)
 	Get(id string) *replica.Replica
 }
 

@@ -46,6 +46,13 @@ func (n *Server) serveSystemBackup(w http.ResponseWriter, r *http.Request) {
 	}
 	position := n.Catalog.Applied()
 	state, _ := n.Catalog.State()
+	if r.FormValue("stale") == "true" {
+		var err error
+		if state, position, err = n.Replicas.CatalogWithLog(r.Context()); err != nil {
+			http.Error(w, err.Error(), http.StatusInternalServerError)
+			return
+		}
+	}
 	meta := backup.Meta{
 		Database: local.SystemGroup, ID: state.Cluster, Position: position, Time: time.Now().UTC(), Version: local.Version,
 	}

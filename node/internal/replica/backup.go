@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"graticule/graphstore"
 	"graticule/internal/durable"
 	"graticule/node/internal/local"
 	"graticule/replication/backup"
@@ -30,13 +31,26 @@ func (d *Replica) AwaitNow(ctx context.Context) error {
 
 // WriteBackup writes this copy to a client; began tells whether the answer has begun.
 func (d *Replica) WriteBackup(w http.ResponseWriter) (began bool, err error) {
+	return d.writeBackup(w, d.Store)
+}
+
+// WriteStaleBackup is WriteBackup with all that this copy has in its log, committed or not.
+func (d *Replica) WriteStaleBackup(ctx context.Context, w http.ResponseWriter) (began bool, err error) {
+	err = d.n.withLog(ctx, &d.Def, d.Store, func(store *graphstore.Store) (err error) {
+		began, err = d.writeBackup(w, store)
+		return err
+	})
+	return began, err
+}
+
+func (d *Replica) writeBackup(w http.ResponseWriter, store *graphstore.Store) (began bool, err error) {
 	tmp, err := os.MkdirTemp(d.n.Path(local.Checkpoints), "backup-")
 	if err != nil {
 		return false, fmt.Errorf("make checkpoint folder: %w", err)
 	}
 	defer os.RemoveAll(tmp)
 	dir := filepath.Join(tmp, "checkpoint")
-	at, err := d.Store.Checkpoint(dir)
+	at, err := store.Checkpoint(dir)
 	if err != nil {
 		return false, err
 	}
@@ -47,7 +61,7 @@ func (d *Replica) WriteBackup(w http.ResponseWriter) (began bool, err error) {
 	if err := durable.VerifyTables(ctx, dir); errors.Is(err, durable.ErrDamaged) {
 		return false, fmt.Errorf("no backup was made, try again when the server has repaired its replica: %w", err)
 	}
-	m := backup.Meta{Database: d.Def.Name, ID: d.Def.ID, Position: at, Time: time.Unix(0, d.Store.AppliedTime()).UTC(), Version: local.Version}
+	m := backup.Meta{Database: d.Def.Name, ID: d.Def.ID, Position: at, Time: time.Unix(0, store.AppliedTime()).UTC(), Version: local.Version}
 	w.Header().Set("Content-Type", "application/octet-stream")
 	w.Header().Set("Content-Disposition", fmt.Sprintf("attachment; filename=%q", m.FileName(time.Now())))
 	if err := backup.Write(w, m, dir); err != nil {

@@ -52,6 +52,13 @@ func (n *Set) watchLeaders(ctx context.Context) {
 			_, led[name] = g.Leader()
 		}
 		lost, found := without.look(time.Now(), led)
+		unled := map[string]bool{}
+		for name, a := range without {
+			unled[name] = a.told
+		}
+		n.mu.Lock()
+		n.unled = unled
+		n.mu.Unlock()
 		for _, name := range lost {
 			var away []string
 			for _, id := range groups[name].Members() {

@@ -107,6 +107,14 @@ func (r *reconciler) start(ctx context.Context, ids []string) {
 	}
 }
 
+// working reports whether a database has a worker.
+func (r *reconciler) working(id string) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	_, running := r.busy[id]
+	return running
+}
+
 // finish notes the result of a pass and reports whether another was asked for meanwhile.
 func (r *reconciler) finish(id string, settled bool) (again bool) {
 	r.mu.Lock()
@@ -138,7 +146,7 @@ func (r *reconciler) pass(ctx context.Context, id string) (settled bool) {
 			return true
 		}
 		def, want := n.desired(id)
-		disk, open := n.observe(id, want)
+		disk, open := n.observe(id, def)
 		step := lifecycle.Plan(want, disk, open, lifecycle.Unasked)
 		if step.Action == lifecycle.AskLeader {
 			membership := n.membership(ctx, def)
@@ -198,15 +206,15 @@ func (n *Set) desired(id string) (*catalog.Database, lifecycle.Desired) {
 		want.Database = lifecycle.Dropped
 	case def.ID == "":
 		want.Database = lifecycle.Unlisted
-	case def.Offline:
+	case def.Offline, n.holds.has(id):
 		want.Database = lifecycle.Stopped
 	}
 	return def, want
 }
 
 // observe returns what this server stores of a database, and the role in which it is open.
-func (n *Set) observe(id string, want lifecycle.Desired) (disk lifecycle.Disk, open lifecycle.Role) {
-	if want.Database != lifecycle.Running { // STOP and START try a quarantined replica again
+func (n *Set) observe(id string, def *catalog.Database) (disk lifecycle.Disk, open lifecycle.Role) {
+	if def.Offline || def.ID == "" { // STOP and START try a quarantined replica again
 		n.stopped.Delete(id)
 	}
 	_, disk.Quarantined = n.stopped.Load(id)

@@ -8,7 +8,6 @@ import (
 	"io"
 	"net/url"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -96,7 +95,7 @@ func (n *Set) stageSeed(ctx context.Context, database string, payload []byte) er
 	dir := n.seedPath(database)
 	var err error
 	if s.Copy != "" {
-		err = n.copySeed(s.Copy, dir)
+		err = n.copySeed(ctx, s.Copy, dir)
 	} else {
 		from := seedsource.Opener{
 			Limits: s.Limits, ImportDir: n.Config.ImportDir, Blocklist: n.Config.BlockedNets, IdleTimeout: seedsource.IdleTimeout,
@@ -113,19 +112,6 @@ func (n *Set) stageSeed(ctx context.Context, database string, payload []byte) er
 		return errors.Join(err, os.RemoveAll(n.Path("databases", database)))
 	}
 	return nil
-}
-
-// copySeed makes a seed of this server's copy of a database.
-func (n *Set) copySeed(database, dir string) error {
-	d := n.Get(database)
-	if d == nil {
-		return errors.New("it has no open copy")
-	}
-	if err := os.MkdirAll(filepath.Dir(dir), 0o700); err != nil {
-		return err
-	}
-	_, err := d.Store.Checkpoint(dir)
-	return err
 }
 
 func readSeed(ctx context.Context, from seedsource.Opener, uri, dir string) error {

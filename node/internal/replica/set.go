@@ -27,6 +27,7 @@ type Set struct {
 	quarantined    chan struct{} // signals a new entry of stopped
 	preloaded      chan struct{} // signals that a replica has finished preloading
 	wakeup         chan struct{} // asks the reconciler for a pass
+	holds          holds
 	reconciler     *reconciler
 	refills        refills
 	givenUp        sync.Map // ids of databases whose files here may be replaced when they cannot be opened
@@ -35,6 +36,7 @@ type Set struct {
 	databases map[string]*Replica // by id
 	closing   map[string]Status
 	unopened  map[string]string             // why copies that should be open are not, by id
+	unled     map[string]bool               // databases that have had no leader for long, by name
 	obstacles map[string]lifecycle.Obstacle // why replicas are not as desired, by id
 }
 

@@ -8,6 +8,7 @@ import (
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
 	"graticule/replication"
+	"graticule/replication/consensus"
 )
 
 // Status is what a server tells of one of its copies.
@@ -46,6 +47,7 @@ func (n *Set) LocalStatus() map[string]Status {
 			s.Status = "deallocating"
 		}
 		if d.Group != nil {
+			s.Status = n.unlessLeaderless(s, d.Def.Name, d.Group)
 			if s.Term, s.Leader = d.Group.LeaderReady(); s.Leader {
 				s.Voters = d.Group.Voters()
 			}
@@ -58,13 +60,25 @@ func (n *Set) LocalStatus() map[string]Status {
 	g := n.System.Group()
 	sys := Status{Status: "online", Applied: n.Catalog.Applied().Index, Unopened: maps.Clone(n.unopened)}
 	if g != nil {
-		sys.Term = g.Term()
+		sys.Term, sys.Status = g.Term(), n.unlessLeaderless(sys, local.SystemGroup, g)
 		if _, sys.Leader = g.LeaderReady(); sys.Leader {
 			sys.Voters = g.Voters()
 		}
 	}
 	out[local.SystemGroup] = sys
 	return out
+}
+
+// Leaderless is the status of a primary that has known no leader for longer than an election takes.
+const Leaderless = "leaderless"
+
+// unlessLeaderless returns the status of a primary. It is called with mu held.
+func (n *Set) unlessLeaderless(s Status, name string, g *consensus.Group) string {
+	_, led := g.Leader()
+	if !led && n.unled[name] && (s.Status == "online" || s.Status == "starting" && s.Applied == 0) {
+		return Leaderless
+	}
+	return s.Status
 }
 
 // Statuses asks all servers about their copies; a server that does not answer has no entry.

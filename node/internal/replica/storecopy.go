@@ -34,6 +34,9 @@ func (d *Replica) loaded() bool { return d.Store.Applied().Index > 0 && !d.Copyi
 // AwaitLoaded refuses a transaction on a replica that is still loading. One that waits for its database's first state
 // has as long as for a bookmark.
 func (d *Replica) AwaitLoaded(ctx context.Context) error {
+	if d.Withheld() {
+		return d.withheldError()
+	}
 	if d.loaded() {
 		return nil
 	}

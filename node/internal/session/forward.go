@@ -113,7 +113,7 @@ func (f *Forwarded) decode() (txn.ForwardReply, error) {
 // RunFor answers the RPC "run" on the leader.
 func (m *Manager) RunFor(ctx context.Context, req peer.Request) (any, error) {
 	r := m.Replicas.Get(req.Database)
-	if r == nil || !r.LeadsHere() {
+	if r == nil || !r.LeadsHere() || r.Withheld() {
 		return nil, commit.ErrNotLeader
 	}
 	in := packstream.Decoder{B: req.Payload, UTC: true, Servers: true}

@@ -128,7 +128,7 @@ func (m *Manager) servers(def *catalog.Database) []routing.Server {
 		if def.ID == local.SystemGroup && peerauth.Enabled(state, srv.ID) {
 			c.Role = "primary"
 		}
-		c.Alive = srv.ID == m.ID || member.State == region.Alive
+		c.Alive = (srv.ID == m.ID || member.State == region.Alive) && (c.Role == "" || !state.Excludes(def, srv.ID))
 		c.Behind = c.Role != "" && replica.IsBehind(member, def.ID)
 		c.RTT, _ = t.RTT(m.ID, srv.ID)
 		all = append(all, routing.Server{Candidate: c, Tags: srv.Tags})

@@ -1,0 +1,137 @@
+package admin
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"graticule/catalog"
+	"graticule/node/internal/lifecycle"
+	"graticule/node/internal/local"
+	"graticule/node/internal/replica"
+	"graticule/replication"
+	"graticule/status"
+)
+
+// silencePatience is how long a command waits for a server that gossip calls available and that does not answer.
+const silencePatience = 3 * time.Second
+
+// statuses are the answers of all servers, by server and database.
+type statuses = map[string]map[string]replica.Status
+
+// checkMoves refuses placements that could not be carried out, or that would cost a database its quorum.
+func (a *administration) checkMoves(places ...catalog.Placement) error {
+	for _, p := range places {
+		d := a.state.ByID(p.Database)
+		if sameServers(d.Voters, p.Voters) && (d.Offline || sameServers(d.Readers, p.Readers)) {
+			continue
+		}
+		if err := a.checkMovable(d); err != nil {
+			return err
+		}
+	}
+	return a.patiently(func(answers statuses) error {
+		for _, p := range places {
+			d := a.state.ByID(p.Database)
+			up := slices.DeleteFunc(slices.Clone(p.Voters), func(id string) bool {
+				return answers[id] == nil || d.Role(id) != "" && answers[id][local.SystemGroup].Unopened[d.ID] != ""
+			})
+			if !sameServers(d.Voters, p.Voters) && !lifecycle.Quorate(p.Voters, up) {
+				return status.New(invalidServer, "51N49", "Database '%s' would lose its quorum: only %d of its %d primaries "+
+					"would be available. Unavailable or quarantined: %s.", d.Name, len(up), len(p.Voters), a.others(p.Voters, up))
+			}
+		}
+		return nil
+	})
+}
+
+// checkMovable refuses to move replicas of a database whose group cannot commit the change.
+func (a *administration) checkMovable(d *catalog.Database) error {
+	if state, _ := a.n.Catalog.State(); state.ByID(d.ID).ID == "" {
+		return status.New(invalidServer, "51N49",
+			"The copies of database '%s' cannot be moved in the transaction that makes it. Commit it first.", d.Name)
+	}
+	// Stopped and excluded replicas are closed, and will run to hand over.
+	closed := d.Offline || slices.ContainsFunc(d.Voters, func(id string) bool { return a.state.Excludes(d, id) })
+	if closed && a.electable(d) {
+		return nil
+	}
+	if d.Offline {
+		return status.New(invalidServer, "51N49", "The primaries of database '%s' cannot be changed while it is stopped: "+
+			"no majority of the present ones answers that has its data. Start it first.", d.Name)
+	}
+	for until := time.Now().Add(local.ElectionPatience); a.n.Replicas.MembersOf(a.ctx, d) == nil; {
+		if time.Now().After(until) {
+			return status.New(invalidServer, "51N49",
+				"The copies of database '%s' cannot be moved: it has no leader now, for too many of its primaries are away.", d.Name)
+		}
+		if !local.Sleep(a.ctx, local.DutyInterval) {
+			return context.Cause(a.ctx)
+		}
+	}
+	return nil
+}
+
+// electable reports whether the group of a database would elect a leader if its closed replicas ran.
+func (a *administration) electable(d *catalog.Database) bool {
+	if a.state.Level() < replication.Level3 {
+		silent := a.n.Replicas.Silent(a.ctx, a.state)
+		return lifecycle.Quorate(d.Voters, slices.DeleteFunc(slices.Clone(d.Voters), func(id string) bool {
+			return slices.Contains(silent, id)
+		}))
+	}
+	_, quorate := a.n.Replicas.Holdings(a.ctx, d.ID).Group(d)
+	return quorate
+}
+
+// checkSystemQuorum refuses to drop a voter that the system database cannot do without.
+func (a *administration) checkSystemQuorum(srv *catalog.Server) error {
+	return a.patiently(func(answers statuses) error {
+		voters := replica.LeaderStatus(answers, local.SystemGroup).Voters
+		if len(voters) == 0 {
+			return status.New(status.LeaderSwitch, "51N34", "The system database has no leader now, and nothing was changed. "+
+				"Run the command again.")
+		}
+		rest := slices.DeleteFunc(slices.Clone(voters), func(id string) bool { return id == srv.ID || a.state.Servers[id] == nil })
+		up := slices.DeleteFunc(slices.Clone(rest), func(id string) bool { return answers[id] == nil })
+		switch {
+		case !slices.Contains(voters, srv.ID), lifecycle.Quorate(rest, up):
+			return nil
+		case len(rest) == 0:
+			return status.New(invalidServer, "51N44", "Unable to drop server '%s': it is the only primary of the system "+
+				"database. Enable a server that may host primaries, and wait until it has become one.", srv.Name)
+		}
+		return status.New(invalidServer, "51N44", "Unable to drop server '%s': the system database would lose its quorum. "+
+			"Start or drop these servers first: %s.", srv.Name, a.others(rest, up))
+	})
+}
+
+// patiently repeats a check of the servers' statuses for a moment before it accepts a refusal: a busy server answers
+// late.
+func (a *administration) patiently(check func(statuses) error) error {
+	for until := time.Now().Add(silencePatience); ; {
+		answers := a.n.Replicas.Statuses(a.ctx)
+		err := check(answers)
+		allAnswered := len(answers)+len(a.n.Unavailable(a.state)) >= len(a.state.Servers)
+		elected := replica.LeaderStatus(answers, local.SystemGroup).Leader
+		if err == nil || allAnswered && elected || time.Now().After(until) || !local.Sleep(a.ctx, local.DutyInterval) {
+			return err
+		}
+	}
+}
+
+// others names the servers among all that are not among some.
+func (a *administration) others(all, some []string) string {
+	var names []string
+	for _, id := range all {
+		if !slices.Contains(some, id) {
+			names = append(names, "'"+a.state.ServerName(id)+"'")
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
+func sameServers(a, b []string) bool {
+	return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
+}
