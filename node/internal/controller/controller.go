@@ -16,6 +16,7 @@ type Controller struct {
 	Deps
 
 	detector detector
+	copies   copyTracker // owned by Run
 }
 
 // Deps is what a Controller needs from the rest of the server. It is set once, before first use.
@@ -45,6 +46,7 @@ type System interface {
 type Replicas interface {
 	Statuses(ctx context.Context) map[string]map[string]replica.Status
 	LocalStatus() map[string]replica.Status
+	Needs(ctx context.Context, d *catalog.Database, server string) (reason string)
 	MembersOf(ctx context.Context, d *catalog.Database) []string
 }
 

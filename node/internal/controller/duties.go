@@ -10,6 +10,7 @@ import (
 	"graticule/catalog/privilege"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
+	"graticule/node/internal/replica"
 	"graticule/node/internal/system"
 	"graticule/replication"
 )
@@ -42,17 +43,21 @@ func (n *Controller) finishDeallocating(ctx context.Context) error {
 
 // emptied tells whether no copy is left on a server, and no group counts on it.
 func (n *Controller) emptied(ctx context.Context, s *catalog.State, srv *catalog.Server) bool {
-	for _, d := range s.Databases {
-		if d.Role(srv.ID) != "" {
-			return false
-		}
-		if d.Offline {
+	if slices.ContainsFunc(s.Sorted(), func(d *catalog.Database) bool { return d.Role(srv.ID) != "" }) {
+		return false
+	}
+	for _, d := range s.Sorted() {
+		reason := n.Replicas.Needs(ctx, d, srv.ID)
+		if reason == "" {
 			continue
 		}
-		members := n.Replicas.MembersOf(ctx, d)
-		if members == nil || slices.Contains(members, srv.ID) {
-			return false
+		if reason != replica.Moving && s.Level() >= replication.Level2 {
+			r := catalog.Repair{Move: catalog.Move{Database: d.ID}, Reason: srv.Name + " stays Deallocating: " + reason}
+			if events := blockedEvents(s, r, time.Now().UnixNano()); len(events) > 0 {
+				_ = n.commit(ctx, catalog.Command{Events: events}) // the next round tries again
+			}
 		}
+		return false
 	}
 	if slices.Contains(n.Unavailable(s), srv.ID) {
 		return true
@@ -83,6 +88,7 @@ func (n *Controller) Run(ctx context.Context) {
 			continue
 		}
 		if _, ready := g.LeaderReady(); !ready {
+			n.copies = copyTracker{}
 			continue
 		}
 		s, _ := n.Catalog.State()

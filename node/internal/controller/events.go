@@ -59,14 +59,14 @@ func livenessEvents(state *catalog.State, servers map[string]catalog.Liveness, n
 	return events
 }
 
-// blockedEvents reports an impossible repair, unless that is the last thing logged about the database's placement.
+// blockedEvents reports an impossible repair, unless it was logged since the database's last move.
 func blockedEvents(state *catalog.State, r catalog.Repair, now int64) []catalog.Event {
 	name := state.ByID(r.Database).Name
 	for _, e := range slices.Backward(state.Events) {
 		if e.Database == name && e.Message == r.Reason {
 			return nil
 		}
-		if e.Database == name && e.Kind != catalog.EventElection {
+		if e.Database == name && e.Kind == catalog.EventMove {
 			break
 		}
 	}

@@ -3,11 +3,12 @@ package controller
 import (
 	"context"
 	"errors"
+	"sync"
 	"time"
 
 	"graticule/catalog"
 	"graticule/node/internal/local"
-	"graticule/node/internal/replica"
+	"graticule/node/internal/peer"
 	"graticule/replication"
 )
 
@@ -44,9 +45,12 @@ func (n *Controller) heal(ctx context.Context) error {
 	grace, now := n.gracePeriod(state), time.Now().UnixNano()
 	servers := n.detector.liveness(grace)
 	command := catalog.Command{Events: livenessEvents(state, servers, now)}
-	// A healthy cluster is not polled: the replicas are asked only if settled groups would need a repair.
-	if grace > 0 && len(state.Repairs(state.Settled(servers))) > 0 {
-		seen := observation(state, n.Replicas.Statuses(ctx), n.detector.liveness(grace))
+	if grace <= 0 {
+		n.copies = copyTracker{}
+		command.Events = append(command.Events, residencyEvents(state, now)...)
+	} else if n.copies.follow(state, servers) || len(state.Repairs(state.Settled(servers))) > 0 {
+		// A healthy cluster is not polled: only one with new replicas, or where settled groups would need a repair.
+		seen := n.copies.observe(n.Replicas.Statuses(ctx), n.detector.liveness(grace), n.fullServers(ctx), grace, time.Now())
 		for _, r := range state.Repairs(seen) {
 			if r.Next == nil {
 				command.Events = append(command.Events, blockedEvents(state, r, now)...)
@@ -57,7 +61,12 @@ func (n *Controller) heal(ctx context.Context) error {
 			command.Events = append(command.Events, state.MoveEvent(r.Move, r.Reason, time.Now().UnixNano()))
 		}
 	}
-	if len(command.Events) == 0 {
+	if len(command.All) == 0 {
+		if command.All = n.retireFounders(ctx, state); len(command.All) > 0 {
+			command.Basis = basis
+		}
+	}
+	if len(command.Events)+len(command.All) == 0 {
 		return nil
 	}
 	if err := n.commit(ctx, command); !errors.Is(err, catalog.ErrChanged) { // else the next round plans again
@@ -66,22 +75,48 @@ func (n *Controller) heal(ctx context.Context) error {
 	return nil
 }
 
-func observation(
-	state *catalog.State, statuses map[string]map[string]replica.Status, servers map[string]catalog.Liveness,
-) catalog.Observation {
-	seen := catalog.Observation{Servers: servers, Groups: map[string]catalog.GroupStatus{}}
-	for _, d := range state.Databases {
-		group := catalog.GroupStatus{Voters: replica.LeaderStatus(statuses, d.ID).Voters}
-		if len(group.Voters) == 0 {
-			continue // nothing loads without a leader, so it must not hold copy slots
+// fullServers lists the servers that say that their disk is full or slow.
+func (n *Controller) fullServers(ctx context.Context) (full []string) {
+	ctx, cancel := context.WithTimeout(ctx, local.StatusTimeout)
+	defer cancel()
+	alive := n.Members.Topology().Alive()
+	healthy := make([]bool, len(alive))
+	var asked sync.WaitGroup
+	for i, m := range alive {
+		if healthy[i] = m.ID != n.ID || n.Room.Err() == nil; m.ID != n.ID {
+			// Silence is for the failure detector to judge.
+			asked.Go(func() { _ = n.Peers.Call(ctx, m.ID, peer.Request{Op: "room"}, &healthy[i]) })
 		}
-		for _, id := range d.Holders() {
-			quarantined := statuses[id][local.SystemGroup].Unopened[d.ID] != ""
-			if statuses[id][d.ID].Status != "online" && !quarantined {
-				group.Loading = append(group.Loading, id)
-			}
-		}
-		seen.Groups[d.ID] = group
 	}
-	return seen
+	asked.Wait()
+	for i, m := range alive {
+		if !healthy[i] {
+			full = append(full, m.ID)
+		}
+	}
+	return full
+}
+
+// retireFounders lets the leaders remove primaries that are in an excluded region. They wait for this, because a founder
+// without a replica would bootstrap its group again.
+func (n *Controller) retireFounders(ctx context.Context, state *catalog.State) (changes []catalog.Command) {
+	for _, d := range state.Sorted() {
+		if len(d.Founders) > 0 && !d.Offline && state.ResidencyViolation(d) != "" && n.Replicas.MembersOf(ctx, d) != nil {
+			next := *d
+			next.Founders = nil
+			changes = append(changes, catalog.Command{AlterDatabase: &next})
+		}
+	}
+	return changes
+}
+
+// residencyEvents reports the replicas outside their allowed regions, which nothing moves while self-healing is off.
+func residencyEvents(state *catalog.State, now int64) (events []catalog.Event) {
+	for _, d := range state.Sorted() {
+		if violation := state.ResidencyViolation(d); violation != "" {
+			reason := violation + ", and self-healing is off: run REALLOCATE DATABASES"
+			events = append(events, blockedEvents(state, catalog.Repair{Move: catalog.Move{Database: d.ID}, Reason: reason}, now)...)
+		}
+	}
+	return events
 }

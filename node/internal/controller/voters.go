@@ -6,8 +6,10 @@ import (
 	"time"
 
 	"graticule/catalog"
+	"graticule/node/internal/lifecycle"
 	"graticule/node/internal/peer"
 	"graticule/node/internal/replica"
+	"graticule/region"
 )
 
 // reconcileSystemVoters makes one change to the membership of the system database, if it needs any.
@@ -20,8 +22,13 @@ func (n *Controller) reconcileSystemVoters(ctx context.Context, state *catalog.S
 	if slices.Contains(state.DroppedServers, n.ID) && len(voters) > 1 {
 		return g.StepDown() // the next leader removes this server
 	}
+	up := slices.DeleteFunc(slices.Clone(voters), func(id string) bool { // gossip knows the dropped ones too
+		m, known := n.Members.Topology().Member(id)
+		return id != n.ID && (!known || m.State != region.Alive)
+	})
 	for _, id := range members {
-		if id != n.ID && slices.Contains(state.DroppedServers, id) {
+		rest := slices.DeleteFunc(slices.Clone(voters), func(voter string) bool { return voter == id })
+		if id != n.ID && slices.Contains(state.DroppedServers, id) && lifecycle.Quorate(rest, up) {
 			return g.RemoveMember(id)
 		}
 	}
