@@ -94,7 +94,12 @@ func (w *wires) setFrom(a, b *member, cut bool) {
 func TestTablesNameALeaderThatOnlyOthersReach(t *testing.T) {
 	t.Parallel()
 	w := &wires{cut: map[[2]string]bool{}}
-	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.Cluster.Advertised = w.to(t, cfg.Cluster.Listen) }, "north", "south", "west")
+	c := startClusterWith(t, func(_ int, cfg *node.Config) {
+		cfg.Cluster.Advertised = w.to(t, cfg.Cluster.Listen)
+		// After the cut the leader's lease rests on one follower, and with the timeouts of a LAN a stall of 375 ms ends
+		// it. A long way to an address that nobody uses gives Raft its longest timeouts, and delays no packet.
+		cfg.Emulate = []node.PeerDelay{{Addr: "127.0.0.1:1", RTT: 750 * time.Millisecond}}
+	}, "north", "south", "west")
 	name := leaderOf(c)
 	var leader, other *member
 	for _, m := range c.members {
