@@ -26,11 +26,12 @@ func TestASlowCloseHoldsUpNoOtherDatabase(t *testing.T) {
 	n := &Set{Deps: Deps{Resources: resources}}
 	n.Init()
 	// The catalog lists neither replica, and each closes only once the other has begun to.
-	replicas := []*Replica{{n: n, Def: catalog.Database{ID: "a"}}, {n: n, Def: catalog.Database{ID: "b"}}}
+	replicas := []*Replica{{Def: catalog.Database{ID: "a"}}, {Def: catalog.Database{ID: "b"}}}
 	for i, d := range replicas {
 		if d.Store, err = graphstore.OpenMemory(); err != nil {
 			t.Fatal(err)
 		}
+		d.n, d.health = n, &health{}
 		d.wg.Add(1)
 		d.role, d.stop, n.databases[d.Def.ID] = "secondary", replicas[1-i].wg.Done, d
 	}
