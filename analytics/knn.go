@@ -35,7 +35,7 @@ func KNN(j *Job, n int, similarity func(u, v Node) float64, cfg KNNConfig) KNNRe
 		return KNNResult{Convergence: Convergence{Converged: true}}
 	}
 	if n/cfg.K <= 10*cfg.K {
-		return exactKNN(j, n, similarity, cfg)
+		return exactKNN(j, identity(n), identity(n), similarity, cfg)
 	}
 	d := &descent{KNNConfig: cfg, job: j, similarity: similarity}
 	d.guards, d.neighbours = make([]neighbourGuard, n), filled(n*cfg.K, neighbour{math.Inf(-1), None, false})
@@ -56,21 +56,24 @@ func KNN(j *Job, n int, similarity func(u, v Node) float64, cfg KNNConfig) KNNRe
 	return out
 }
 
-func exactKNN(j *Job, n int, similarity func(u, v Node) float64, cfg KNNConfig) KNNResult {
-	pairs := make([]Pair, n*cfg.K)
-	j.Expect(n)
-	j.each(n, 1, func(_, u, _ int) {
+func exactKNN(j *Job, sources, targets []Node, similarity func(u, v Node) float64, cfg KNNConfig) KNNResult {
+	pairs := filled(len(sources)*cfg.K, Pair{Similarity: math.Inf(-1)})
+	j.Expect(len(sources))
+	j.each(len(sources), max(1, nodeGrain/(1+len(targets))), func(_, lo, hi int) {
 		best := newBestPairs(cfg.K)
-		for v := range Node(n) {
-			if s := similarity(Node(u), v); v != Node(u) && best.admits(s) {
-				best.add(Pair{Node(u), v, s})
+		for i, u := range sources[lo:hi] {
+			for _, v := range targets {
+				if s := similarity(u, v); v != u && best.admits(s) {
+					best.add(Pair{u, v, s})
+				}
 			}
+			copy(pairs[(lo+i)*cfg.K:], best.take())
 		}
-		copy(pairs[u*cfg.K:], best.take())
-		j.Advance(1)
+		j.Advance(hi - lo)
 	})
 	pairs = slices.DeleteFunc(pairs, func(p Pair) bool { return p.Similarity < cfg.Cutoff })
-	return KNNResult{Convergence{1, true}, pairs, int64(n) * int64(n-1)}
+	comparisons := int64(len(sources))*int64(len(targets)) - int64(Shared(sources, targets))
+	return KNNResult{Convergence{1, true}, pairs, comparisons}
 }
 
 type neighbour struct {

@@ -84,10 +84,10 @@ func (l *level) volumes() []atomicFloat {
 
 // moveNodes moves nodes to the neighbouring community that gains most. Workers see each other's moves as they happen
 // (Staudt and Meyerhenke, 2016). After the first pass, only nodes that moved and their neighbours are looked at.
-func (l *level) moveNodes() {
+func (l *level) moveNodes() Convergence {
 	n, volume := len(l.community), l.volumes()
 	stable := make([]atomic.Bool, n)
-	for range l.cfg.MaxIterations {
+	for pass := range l.cfg.MaxIterations {
 		var gained atomicFloat
 		l.job.each(n, nodeGrain, func(worker, lo, hi int) {
 			sum := 0.0
@@ -113,9 +113,10 @@ func (l *level) moveNodes() {
 			gained.add(sum)
 		})
 		if 2*gained.load() <= l.cfg.Tolerance*l.total {
-			return
+			return Convergence{pass + 1, true}
 		}
 	}
+	return Convergence{l.cfg.MaxIterations, false}
 }
 
 func (l *level) bestMove(u Node, volume []atomicFloat, links *tally) (to Node, gain float64) {

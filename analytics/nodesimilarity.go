@@ -48,20 +48,26 @@ type SimilarityConfig struct {
 // NodeSimilarity compares nodes by their sets of neighbours, and also returns how many nodes took part. It walks from
 // each node to its neighbours and back, so pairs that share nothing cost nothing unless the cutoff is 0.
 func NodeSimilarity(j *Job, g *Graph, cfg SimilarityConfig) (pairs []Pair, compared int) {
+	return FilteredNodeSimilarity(j, g, cfg, identity(g.Nodes()), identity(g.Nodes()))
+}
+
+// FilteredNodeSimilarity is NodeSimilarity from some nodes to some nodes. It counts the sources that took part.
+func FilteredNodeSimilarity(j *Job, g *Graph, cfg SimilarityConfig, sources, targets []Node) (pairs []Pair, compared int) {
 	n, sets := g.Nodes(), g.simple(j)
 	holders := sets.transpose(j)
 	size := filled(n, -1.0) // negative for nodes that take no part
-	var nodes []Node
 	for u := range Node(n) {
 		if d := sets.Degree(u) + g.loops(u); d < cfg.MinDegree || d > cfg.MaxDegree {
 			continue
 		}
-		nodes, size[u] = append(nodes, u), 0
+		size[u] = 0
 		weights := sets.weights(u)
 		for i := range sets.Degree(u) {
 			size[u] += cfg.Metric.common(weights.at(i), weights.at(i))
 		}
 	}
+	nodes := slices.DeleteFunc(slices.Clone(sources), func(u Node) bool { return size[u] < 0 })
+	target := Places(n, targets)
 	tallies := perWorker(j, func() tally { return newTally(n) })
 	parts := make([][]Pair, (len(nodes)+heavyGrain-1)/heavyGrain)
 	j.Expect(len(nodes))
@@ -73,11 +79,11 @@ func NodeSimilarity(j *Job, g *Graph, cfg SimilarityConfig) (pairs []Pair, compa
 			cfg.Metric.intersect(sets, holders, u, shared)
 			candidates := shared.keys()
 			if cfg.Cutoff <= 0 {
-				candidates = nodes
+				candidates = targets
 			}
 			for _, v := range candidates {
 				s := cfg.Metric.Of(shared.sums[v], size[u], size[v])
-				if best.admits(s) && s >= cfg.Cutoff && v != u && size[v] >= 0 &&
+				if best.admits(s) && s >= cfg.Cutoff && v != u && size[v] >= 0 && target[v] != None &&
 					(cfg.Components == nil || cfg.Components[u] == cfg.Components[v]) {
 					best.add(Pair{u, v, s})
 				}

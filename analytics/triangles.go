@@ -1,6 +1,9 @@
 package analytics
 
-import "sync/atomic"
+import (
+	"slices"
+	"sync/atomic"
+)
 
 // Triangles counts the triangles at each node of an undirected graph, and all of them. Parallel relationships count
 // once. Nodes with more than maxDegree relationships are left out and get -1.
@@ -10,16 +13,35 @@ import "sync/atomic"
 func Triangles(j *Job, g *Graph, maxDegree int) (counts []int64, total int64) {
 	n := g.Nodes()
 	counts = make([]int64, n)
-	rank := make([]uint32, n) // 0 for nodes that are left out
 	for u := range Node(n) {
 		if g.Degree(u) > maxDegree {
 			counts[u] = -1
-		} else {
-			rank[u] = uint32(min(g.Degree(u), 1<<30))
 		}
 	}
 	marks := perWorker(j, func() []uint8 { return make([]uint8, n) })
-	up := g.filter(j, identity(n), func(worker int, u Node, kept []int) []int {
+	up := g.upwards(j, maxDegree, marks)
+	j.Expect(n)
+	j.each(n, heavyGrain, func(worker, lo, hi int) {
+		marked, found := *marks(worker), int64(0)
+		for u := Node(lo); u < Node(hi); u++ {
+			found += up.closeTriangles(u, marked, counts)
+		}
+		atomic.AddInt64(&total, found)
+		j.Advance(hi - lo)
+	})
+	return counts, total
+}
+
+// upwards keeps each relationship once, towards its end of higher degree.
+func (g *Graph) upwards(j *Job, maxDegree int, marks func(worker int) *[]uint8) *Graph {
+	n := g.Nodes()
+	rank := make([]uint32, n) // 0 for nodes that are left out
+	for u := range Node(n) {
+		if g.Degree(u) <= maxDegree {
+			rank[u] = uint32(min(g.Degree(u), 1<<30))
+		}
+	}
+	return g.filter(j, identity(n), func(worker int, u Node, kept []int) []int {
 		if rank[u] == 0 {
 			return kept
 		}
@@ -34,16 +56,41 @@ func Triangles(j *Job, g *Graph, maxDegree int) (counts []int64, total int64) {
 		}
 		return kept
 	})
+}
+
+// ListTriangles returns the triangles that Triangles counts, each with its nodes ascending.
+func ListTriangles(j *Job, g *Graph, maxDegree int) [][3]Node {
+	n := g.Nodes()
+	marks := perWorker(j, func() []uint8 { return make([]uint8, n) })
+	up, parts := g.upwards(j, maxDegree, marks), make([][][3]Node, n/heavyGrain+1)
 	j.Expect(n)
 	j.each(n, heavyGrain, func(worker, lo, hi int) {
-		marked, found := *marks(worker), int64(0)
+		marked := *marks(worker)
+		var found [][3]Node
 		for u := Node(lo); u < Node(hi); u++ {
-			found += up.closeTriangles(u, marked, counts)
+			before := len(found)
+			for _, v := range up.Neighbours(u) {
+				marked[v] = 1
+			}
+			for _, v := range up.Neighbours(u) {
+				for _, w := range up.Neighbours(v) {
+					if marked[w] != 0 {
+						least, most := min(u, v, w), max(u, v, w)
+						found = append(found, [3]Node{least, u ^ v ^ w ^ least ^ most, most})
+					}
+				}
+			}
+			for _, v := range up.Neighbours(u) {
+				marked[v] = 0
+			}
+			if len(found) > before {
+				j.reserve(30 * (len(found) - before))
+			}
 		}
-		atomic.AddInt64(&total, found)
+		parts[lo/heavyGrain] = found
 		j.Advance(hi - lo)
 	})
-	return counts, total
+	return slices.Concat(parts...)
 }
 
 // closeTriangles counts the triangles whose lowest node is u.

@@ -3,7 +3,7 @@ gds-test: build ## the demo under both versions of the official graphdatascience
 	E2E_ONLY=gds scripts/e2e
 
 BENCH ?= algorithms
-bench-analytics: build/bench-analytics/done ## BENCH=algorithms|path_counts|tag_classes|isolation ARGS=…; see docs/analytics-benchmarks.md
+bench-analytics: build/bench-analytics/done ## BENCH=algorithms|more_algorithms|path_counts|tag_classes|isolation ARGS=…; see docs/analytics-benchmarks.md
 	OMP_WAIT_POLICY=passive build/bench-analytics/bin/python bench/analytics/$(BENCH).py $(ARGS)
 
 build/bench-analytics/done:

@@ -93,6 +93,15 @@ func TestAnalyticsRunsOnSecondaries(t *testing.T) {
 		}
 	}
 
+	writer.expect("CALL gds.beta.graph.project.subgraph('part', 'g', '*', '*') YIELD nodeCount", "[[2500]]")
+	reader.expect("CALL gds.graph.export('part', {dbName: 'copy', batchSize: 1000}) YIELD relationshipCount", "[[2500]]")
+	copied := analyst{t, writer.driver, neo4j.SessionConfig{DatabaseName: "copy"}}
+	copied.expect("MATCH (a)-[:REL]->()-[:REL]->(a) RETURN count(*)", "[[2500]]")
+	writer.expect("CALL gds.graph.export('part', {dbName: 'copy'})", "already exists")
+	copied.expect("CALL gds.graph.project('doomed', '*', '*') YIELD nodeCount", "[[2500]]")
+	c.run(writer.driver, "DROP DATABASE copy WAIT", nil, neo4j.ExecuteQueryWithDatabase("system"))
+	writer.expect("CALL gds.graph.list() YIELD graphName RETURN collect(graphName)", "[[[g part]]]")
+
 	tagged.stop()
 	writer.expect("CALL gds.wcc.stats('g')", "server "+tagged.cfg.Name+", which is unreachable")
 	writer.expect(project, "[[2500]]")
@@ -120,6 +129,9 @@ func TestAnalyticsRespectsPrivileges(t *testing.T) {
 	ada.expect(project, "[[2 1]]")
 	ada.expect("CALL gds.graph.nodeProperty.stream('g', 'pay') YIELD propertyValue", "[[0] [0]]")
 	ada.expect("CALL gds.wcc.write('g', {writeProperty: 'pay'})", "Forbidden")
+	ada.expect("CALL gds.graph.export('g', {dbName: 'copy'})", "Forbidden")
+	ada.expect("MATCH (a)-->(b) RETURN gds.alpha.linkprediction.preferentialAttachment(a, b), "+
+		"gds.alpha.linkprediction.totalNeighbors(a, b), gds.alpha.linkprediction.sameCommunity(a, a, 'pay')", "[[1 2 0]]")
 	c.run(d, "DENY EXECUTE PROCEDURE gds.* ON DBMS TO limited", nil, neo4j.ExecuteQueryWithDatabase("system"))
 	ada.expect("RETURN gds.graph.project('h', 1)", "Forbidden")
 }

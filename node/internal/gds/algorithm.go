@@ -43,9 +43,11 @@ type algorithm struct {
 	rows              string // the columns of stream
 	// summary has the columns of the other modes. MILLIS and WRITTEN stand for those that depend on the mode.
 	summary    string
-	weighted   bool // it takes relationshipWeightProperty
-	undirected bool // it refuses directed relationships
-	sequential bool // it takes one thread
+	summaries  map[mode]string // of modes that differ from summary
+	modeless   bool            // its one mode is not part of its name
+	weighted   bool            // it takes relationshipWeightProperty
+	undirected bool            // it refuses directed relationships
+	sequential bool            // it takes one thread
 	// configure reads the algorithm's own keys.
 	configure func(cfg *config, m mode) task
 }
@@ -92,13 +94,15 @@ func (in *input) nodes(key string, ids ...int64) ([]analytics.Node, error) {
 	return out, nil
 }
 
+func (in *input) id(u analytics.Node) graph.Value { return graph.Int(in.IDs[u]) }
+
 // integers returns a node property of integers; nil for no name.
 func (in *input) integers(name string) (projection.Ints, error) {
 	if name == "" {
 		return nil, nil
 	}
 	column, err := in.Column(name)
-	if ints, ok := column.(projection.Ints); ok || err != nil {
+	if ints, ok := column.(projection.Ints); ok || err != nil || len(in.IDs) == 0 {
 		return ints, err
 	}
 	return nil, invalid("Node property `%s` must be of type Integer but is of type %s.", name, column.Type())
@@ -123,6 +127,7 @@ func (in *input) numbers(name string) (projection.Floats, error) {
 type result struct {
 	column projection.Column
 	pairs  []analytics.Pair
+	edges  *analytics.Edges // instead of plainPairs that can only be added to the graph
 
 	// These may be nil.
 	summary    func() fields
@@ -143,6 +148,9 @@ func (a algorithm) procedures() (out []procedure) {
 			continue
 		}
 		name := "gds." + a.name + "." + string(m)
+		if a.modeless {
+			name = "gds." + a.name
+		}
 		out = append(out, procedure{
 			name: name, description: a.description + effects[m], writes: m == write,
 			inputs: "graphName :: STRING, " + configInput, columns: a.columns(m),
@@ -168,7 +176,7 @@ func (a algorithm) columns(m mode) string {
 	case a.output == nodeValues:
 		written = "nodePropertiesWritten"
 	}
-	return strings.Replace(strings.Replace(a.summary, "MILLIS", millis, 1), "WRITTEN", written, 1)
+	return strings.Replace(strings.Replace(cmp.Or(a.summaries[m], a.summary), "MILLIS", millis, 1), "WRITTEN", written, 1)
 }
 
 // request is one call of an algorithm in a mode.
@@ -308,9 +316,9 @@ func (r *request) execute() error {
 		}
 	}
 	lap(string(r.mode) + "Millis")
-	return r.emitFields(row.with(fields{
-		"nodeCount": len(in.IDs), "nodePropertiesWritten": written, "relationshipsWritten": written,
-	}))
+	row.with(fields{"nodeCount": len(in.IDs), "nodePropertiesWritten": written, "relationshipsWritten": written})
+	addOldColumns(row, r.property)
+	return r.emitFields(row)
 }
 
 func (r *request) sendRows(ids projection.IDs, res result) error {
@@ -347,6 +355,12 @@ func (r *request) addToGraph(g *namedGraph, in *input, res result) (int64, error
 	for _, p := range res.pairs {
 		edges.Add(in.Projected(p.Source), in.Projected(p.Target), p.Similarity)
 	}
+	if res.edges != nil {
+		edges = *res.edges
+		for i := 0; len(in.IDs) < len(in.Projection.IDs) && i < len(edges.Sources); i++ {
+			edges.Sources[i], edges.Targets[i] = in.Projected(edges.Sources[i]), in.Projected(edges.Targets[i])
+		}
+	}
 	spec := projection.RelationshipSpec{Properties: []projection.PropertySpec{{Name: r.property}}}
 	if r.property == "" {
 		spec.Properties, edges.Properties = nil, nil
@@ -355,7 +369,7 @@ func (r *request) addToGraph(g *namedGraph, in *input, res result) (int64, error
 	if err != nil {
 		return 0, err
 	}
-	return int64(len(res.pairs)), r.addRelationships(g, r.typ, built)
+	return int64(len(edges.Sources)), r.addRelationships(g, r.typ, built)
 }
 
 func (r *request) writeToDatabase(ids projection.IDs, res result) (int64, error) {

@@ -23,6 +23,8 @@ import (
 
 var record = flag.String("record", "", "address of an empty Neo4j with GDS 2.13 whose answers replace the recorded ones")
 
+var only = flag.String("only", "", "the scripts to record, with spaces between; the other answers are kept")
+
 const answersFile = "testdata/answers.json.gz"
 
 // sample is a seeded random graph with weights and isolated nodes.
@@ -35,13 +37,13 @@ type sample struct {
 }
 
 var samples = []sample{
-	{"Sparse", 40, 45, false, 1, "project algorithms paths simple catalog subgraphs"},
-	{"Dense", 25, 160, false, 1, "project algorithms paths simple"},
-	{"Multi", 16, 70, true, 1, "project algorithms paths catalog subgraphs errors"},
-	{"Large", 300, 900, true, 1, "project algorithms paths"},
+	{"Sparse", 40, 45, false, 1, "project algorithms paths simple catalog subgraphs structure measures links"},
+	{"Dense", 25, 160, false, 1, "project algorithms paths simple structure measures"},
+	{"Multi", 16, 70, true, 1, "project algorithms paths catalog subgraphs errors structure measures links deprecated refusals"},
+	{"Large", 300, 900, true, 1, "project algorithms paths structure measures"},
 	{"Isolated", 5, 0, false, 1, "project algorithms paths"},
 	{"Empty", 0, 0, false, 1, "empty"},
-	{"Planted", 3000, 15000, false, 30, "project quality"},
+	{"Planted", 3000, 15000, false, 30, "project quality randomised"},
 }
 
 func (s sample) data() map[string]any {
@@ -103,7 +105,7 @@ func (s sample) play(t *testing.T, run runner, answer func(key string, rows any)
 			key := s.label + ": " + strings.TrimSpace(statement)
 			rows, err := run(expand(statement), params)
 			if err != nil {
-				if script != "errors" {
+				if script != "errors" && script != "refusals" {
 					t.Errorf("%s: %v", key, err)
 				}
 				answer(key, status.As(err).Code)
@@ -131,7 +133,16 @@ func recordAnswers(t *testing.T) {
 		return rows, nil
 	}
 	answers := map[string]any{}
+	if *only != "" {
+		answers = readAnswers(t)
+	}
 	for _, s := range samples {
+		s.scripts = strings.Join(slices.DeleteFunc(strings.Fields(s.scripts), func(script string) bool {
+			return *only != "" && script != "project" && !slices.Contains(strings.Fields(*only), script)
+		}), " ")
+		if s.scripts == "" || s.scripts == "project" {
+			continue
+		}
 		s.play(t, run, func(key string, rows any) { answers[key] = rows })
 	}
 	var packed bytes.Buffer
@@ -164,16 +175,20 @@ func difference(got, want any, agree func(got, want float64) bool) string {
 	return fmt.Sprintf(" got %.500s, GDS has %.500s", fmt.Sprint(got), fmt.Sprint(want))
 }
 
-func TestAnswersEqualThoseOfGDS(t *testing.T) {
-	if *record != "" {
-		recordAnswers(t)
-	}
+func readAnswers(t *testing.T) (answers map[string]any) {
 	packed, err := os.ReadFile(answersFile)
 	must(t, err)
 	r, err := gzip.NewReader(bytes.NewReader(packed))
 	must(t, err)
-	var answers map[string]any
 	must(t, json.NewDecoder(r).Decode(&answers))
+	return answers
+}
+
+func TestAnswersEqualThoseOfGDS(t *testing.T) {
+	if *record != "" {
+		recordAnswers(t)
+	}
+	answers := readAnswers(t)
 	server := newServer(t, gds.Limits{Threads: 4})
 	run := func(query string, params map[string]any) ([]any, error) {
 		return server.run(t.Context(), query, params)

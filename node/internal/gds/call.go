@@ -1,6 +1,7 @@
 package gds
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -41,6 +42,7 @@ func clientError(kind, name string, err error) error {
 // procedure describes a procedure.
 type procedure struct {
 	name, description string
+	alias             string // an old name under which it is declared, unlisted
 	inputs            string // as in a signature
 	columns           string // names, with types from columnTypes
 	writes            bool   // to the database
@@ -75,12 +77,13 @@ func (s *Service) newCall(pc *exec.ProcedureContext, name string, args []graph.V
 }
 
 func (s *Service) declare(p procedure) *exec.Procedure {
-	mode, signature := "READ", fmt.Sprintf("%s(%s) :: (%s)", p.name, p.inputs, declareColumns(p.columns))
+	name := cmp.Or(p.alias, p.name)
+	mode, signature := "READ", fmt.Sprintf("%s(%s) :: (%s)", name, p.inputs, declareColumns(p.columns))
 	if p.writes {
 		mode = "WRITE"
 	}
 	out := exec.Declare(mode, signature, p.description, nil)
-	out.Call, out.Batches = nil, p.writes
+	out.Call, out.Batches, out.Hidden = nil, p.writes, p.alias != ""
 	out.Stream = func(pc *exec.ProcedureContext, args []graph.Value, emit func([]graph.Value) error) (err error) {
 		c := s.newCall(pc, p.name, args, len(out.Inputs))
 		c.columns, c.sink, c.writes = out.Outputs, emit, p.writes
@@ -89,10 +92,10 @@ func (s *Service) declare(p procedure) *exec.Procedure {
 			kind, checked := argumentKinds[out.InputTypes[i]]
 			if checked && !v.IsNull() && v.Kind() != kind {
 				return status.New(status.TypeError, "22N01", "The argument `%s` of %s must be of type %s but was %s.",
-					out.Inputs[i], p.name, out.InputTypes[i], projection.TypeName(v))
+					out.Inputs[i], name, out.InputTypes[i], projection.TypeName(v))
 			}
 		}
-		return clientError("procedure", p.name, p.run(c))
+		return clientError("procedure", name, p.run(c))
 	}
 	return out
 }

@@ -2,11 +2,9 @@ package gds
 
 import (
 	"math"
-	"slices"
 
 	"graticule/analytics"
 	"graticule/analytics/projection"
-	"graticule/graph"
 )
 
 func centralities() []algorithm {
@@ -91,58 +89,5 @@ func ranking(rank ranker, damped bool) func(*config, mode) task {
 			scaler.apply(scores)
 			return scored(scores, convergence(end)), nil
 		}}
-	}
-}
-
-// scaler normalises scores.
-type scaler struct {
-	kind   string
-	offset float64 // of LOG
-}
-
-func readScaler(cfg *config) (s scaler) {
-	kinds := []string{"NONE", "MINMAX", "MAX", "MEAN", "CENTER", "LOG", "STDSCORE", "L1NORM", "L2NORM"}
-	if v := cfg.get("scaler"); v.Kind() == graph.KindMap {
-		inner := newConfig(v)
-		s = scaler{kinds[inner.choice(inner.require("type"), kinds...)], inner.number("offset", 0, -unbounded, unbounded)}
-		cfg.fail(inner.done())
-		cfg.echo["scaler"] = s.kind
-		return s
-	}
-	return scaler{kind: kinds[cfg.choice("scaler", kinds...)]}
-}
-
-func (s scaler) apply(scores []float64) {
-	if s.kind == "NONE" || len(scores) == 0 {
-		return
-	}
-	mean, deviation := moments(scores)
-	n, least, most := float64(len(scores)), slices.Min(scores), slices.Max(scores)
-	shift, divisor := 0.0, 1.0
-	switch s.kind {
-	case "MINMAX":
-		shift, divisor = least, most-least
-	case "MAX":
-		divisor = max(most, -least)
-	case "MEAN":
-		shift, divisor = mean, most-least
-	case "CENTER":
-		shift = mean
-	case "STDSCORE":
-		shift, divisor = mean, min(deviation, most-least) // rounding leaves equal scores a deviation
-	case "L1NORM":
-		divisor = n * mean
-	case "L2NORM":
-		divisor = math.Sqrt(n) * math.Hypot(mean, deviation)
-	}
-	for u, x := range scores {
-		switch {
-		case s.kind == "LOG":
-			scores[u] = math.Log(x + s.offset)
-		case divisor < 1e-15:
-			scores[u] = 0
-		default:
-			scores[u] = (x - shift) / divisor
-		}
 	}
 }

@@ -14,21 +14,24 @@ import (
 // columnTypes lists the columns of each type. All others are of type INTEGER.
 var columnTypes = map[string]string{
 	"FLOAT": "score similarity totalCost modularity localClusteringCoefficient averageClusteringCoefficient density " +
-		"heapPercentageMin heapPercentageMax averageDegree",
-	"BOOLEAN": "didConverge exists isLicensed enabled running",
+		"heapPercentageMin heapPercentageMax averageDegree conductance totalWeight weight distanceFromCentroid silhouette " +
+		"averageDistanceToCentroid averageSilhouette",
+	"BOOLEAN": "didConverge exists isLicensed enabled running containsNegativeCycle isNegativeCycle",
 	"STRING": "graphName database databaseLocation memoryUsage requiredMemory treeView nodeProperty relationshipType " +
 		"relationshipProperty nodeQuery relationshipQuery gdsVersion key details name description signature type " +
 		"username jobId taskName progress progressBar status elapsedTime transactionId server listenAddress " +
 		"advertisedListenAddress fromGraphName nodeFilter relationshipFilter nodeLabel",
 	"MAP": "configuration centralityDistribution communityDistribution componentDistribution similarityDistribution " +
-		"degreeDistribution nodeProjection relationshipProjection schema schemaWithOrientation mapView deletedProperties",
-	"LIST<INTEGER>":  "nodeIds intermediateCommunityIds",
-	"LIST<FLOAT>":    "costs modularities embedding",
-	"LIST<STRING>":   "nodeLabels nodeProperties relationshipProperties versions",
-	"PATH":           "path",
-	"ZONED DATETIME": "creationTime modificationTime",
-	"LOCAL TIME":     "timeStarted",
-	"ANY":            "propertyValue value relationshipDistribution",
+		"degreeDistribution nodeProjection relationshipProjection schema schemaWithOrientation mapView deletedProperties " +
+		"scalerStatistics",
+	"LIST<INTEGER>":     "nodeIds intermediateCommunityIds",
+	"LIST<FLOAT>":       "costs modularities embedding lossPerIteration scaledProperty",
+	"LIST<LIST<FLOAT>>": "centroids",
+	"LIST<STRING>":      "nodeLabels nodeProperties relationshipProperties versions",
+	"PATH":              "path route",
+	"ZONED DATETIME":    "creationTime modificationTime",
+	"LOCAL TIME":        "timeStarted",
+	"ANY":               "propertyValue value relationshipDistribution",
 }
 
 // declareColumns writes the outputs of a signature. name:TYPE overrides columnTypes.
@@ -89,6 +92,12 @@ func value(x any) graph.Value {
 		return projection.List(x)
 	case []float64:
 		return projection.List(x)
+	case [][]float64:
+		lists := make([]graph.Value, len(x))
+		for i, list := range x {
+			lists[i] = projection.List(list)
+		}
+		return graph.List(lists)
 	case time.Duration:
 		return graph.Int(x.Milliseconds())
 	case time.Time:

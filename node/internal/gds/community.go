@@ -51,7 +51,7 @@ func communities() []algorithm {
 		name: "triangleCount", description: "Counts the triangles at each node.", undirected: true,
 		rows: "nodeId triangleCount", summary: "MILLIS WRITTEN globalTriangleCount nodeCount " + timingColumns,
 		configure: func(cfg *config, _ mode) task {
-			maxDegree := cfg.integer("maxDegree", math.MaxInt, 2, math.MaxInt)
+			maxDegree := readMaxDegree(cfg)
 			return task{footprint{perNode: 24, perNodeAndWorker: 1, perRelationship: 2}, func(in *input) (result, error) {
 				counts, total := analytics.Triangles(in.job, in.Graph, maxDegree)
 				return summarised(projection.Ints(counts), fields{"globalTriangleCount": total}), nil
@@ -73,6 +73,8 @@ func communities() []algorithm {
 		},
 	}}
 }
+
+func readMaxDegree(cfg *config) int { return cfg.integer("maxDegree", math.MaxInt, 2, math.MaxInt) }
 
 func summarised(column projection.Column, summary fields) result {
 	return result{column: column, summary: func() fields { return summary }}

@@ -23,8 +23,8 @@ func (s *Service) Functions() []*fn.Function {
 			return graph.Bool((args[0].IsNumber() && math.Abs(args[0].Number()) <= math.MaxFloat64) == want), nil
 		}
 	}
-	return []*fn.Function{
-		project,
+	return append(linkPredictionFunctions(),
+		project, s.alphaProject(),
 		constant("gds.version() :: STRING", versionDescription, Version),
 		constant("gds.isLicensed() :: BOOLEAN", licenceDescription, false),
 		constant("gds.util.NaN() :: FLOAT", "Not a number.", math.NaN()),
@@ -51,7 +51,7 @@ func (s *Service) Functions() []*fn.Function {
 		comparing("overlap", "The intersection of two lists over the shorter one.", true, func(a, b []float64) float64 {
 			return analytics.SetOverlap.Of(float64(analytics.Shared(slices.Compact(a), b)), float64(len(a)), float64(len(b)))
 		}),
-	}
+	)
 }
 
 type evaluator func(c *fn.Context, args []graph.Value) (graph.Value, error)
@@ -132,7 +132,11 @@ func nodeProperty(c *call) (graph.Value, error) {
 	if property.Column.Missing(u) || label != projection.Any && !labelled {
 		return graph.Null, nil
 	}
-	return property.Column.Value(u), nil
+	v := property.Column.Value(u)
+	if v.IsNumber() {
+		v = graph.Float(v.Number())
+	}
+	return v, nil
 }
 
 // comparing makes a similarity function. Sets are sorted and leave nulls out; in vectors, null counts as 0.

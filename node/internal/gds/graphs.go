@@ -64,7 +64,9 @@ func (c *call) list(name, user string) ([]listed, error) {
 			if err != nil {
 				return nil, err
 			}
-			if l := reply.Held[i]; l.Created.After(newest[l.GraphKey].Created) {
+			// The holder drops the graphs of a dropped database only at its next maintenance.
+			l, exists := reply.Held[i], c.service.cfg.Exists
+			if (exists == nil || exists(l.Owner)) && l.Created.After(newest[l.GraphKey].Created) {
 				newest[l.GraphKey] = listed{l, row}
 			}
 		}

@@ -23,6 +23,9 @@ type server struct {
 	id      string
 	network map[string]*server
 	caller  gds.Caller
+
+	exported *server
+	commands []string
 }
 
 func user(name string) gds.Caller {
@@ -62,6 +65,24 @@ func (s *server) AwaitReplicas(context.Context) {}
 func (s *server) Commits() uint64               { return s.db.Store.Commits() }
 func (s *server) Self() string                  { return s.id }
 func (s *server) Name(id string) string         { return "server-" + id }
+
+// Runner records the statements for the database `system`, and runs all others on s.exported.
+func (s *server) Runner() gds.Runner {
+	return func(ctx context.Context, database, statement string, params *graph.Map) (column []graph.Value, _ error) {
+		if database == "system" {
+			s.commands = append(s.commands, statement)
+			return nil, nil
+		}
+		if s.exported == nil {
+			return nil, errors.New("unreachable")
+		}
+		res, err := s.exported.db.Run(ctx, statement, params)
+		for i := 0; err == nil && i < len(res.Rows); i++ {
+			column = append(column, res.Rows[i][0])
+		}
+		return column, err
+	}
+}
 
 func (s *server) Track(*gds.Job) (func(error), error) {
 	return func(error) {}, nil

@@ -11,8 +11,15 @@ import (
 )
 
 func pathFinders() []algorithm {
+	delta := shortest("allShortestPaths.delta", "Finds the cheapest path to every node by delta-stepping.", configureDelta)
+	bellmanFord := shortest("bellmanFord", "Finds the cheapest path to every node, or negative cycles.", configureBellmanFord)
+	delta.modes, bellmanFord.modes = nil, nil
+	bellmanFord.rows = "index sourceNode targetNode totalCost nodeIds costs route isNegativeCycle"
+	bellmanFord.summary = "containsNegativeCycle " + bellmanFord.summary
+	bellmanFord.summaries = map[mode]string{write: "WRITTEN containsNegativeCycle MILLIS " + timingColumns}
 	return []algorithm{
-		shortest("shortestPath.dijkstra", "Finds the cheapest path to each target.", func(cfg *config) pathFinder {
+		delta, bellmanFord,
+		shortest("shortestPath.dijkstra", "Finds the cheapest path to each target.", func(cfg *config, _ mode) pathFinder {
 			targets := cfg.nodes("targetNodes")
 			if len(targets) == 0 {
 				targets = []int64{cfg.node("targetNode")}
@@ -21,7 +28,7 @@ func pathFinders() []algorithm {
 			}
 			return pathFinder{targets, dijkstra}
 		}),
-		shortest("allShortestPaths.dijkstra", "Finds the cheapest path to every node.", func(*config) pathFinder {
+		shortest("allShortestPaths.dijkstra", "Finds the cheapest path to every node.", func(*config, mode) pathFinder {
 			return pathFinder{nil, dijkstra}
 		}),
 		shortest("shortestPath.astar", "Finds the cheapest path, guided by coordinates.", configureAStar),
@@ -40,8 +47,9 @@ type pathFinder struct {
 // paths are the ends and costs of paths. The paths themselves are made on demand: together they can be far larger
 // than the graph.
 type paths struct {
-	ends []analytics.Pair
-	at   func(i int) analytics.Path
+	ends   []analytics.Pair
+	at     func(i int) analytics.Path
+	cycles bool // there are negative cycles instead of shortest paths
 }
 
 func pathsIn(tree *analytics.PathTree, source analytics.Node) paths {
@@ -49,14 +57,40 @@ func pathsIn(tree *analytics.PathTree, source analytics.Node) paths {
 	for i, target := range tree.Reached {
 		ends[i] = analytics.Pair{Source: source, Target: target, Similarity: tree.Cost(target)}
 	}
-	return paths{ends, func(i int) analytics.Path { return tree.Path(tree.Reached[i]) }}
+	return paths{ends: ends, at: func(i int) analytics.Path { return tree.Path(tree.Reached[i]) }}
 }
 
 func dijkstra(in *input, source analytics.Node, targets []analytics.Node) (paths, error) {
 	return pathsIn(analytics.Dijkstra(in.job, in.Graph, source, targets), source), nil
 }
 
-func configureAStar(cfg *config) pathFinder {
+func configureDelta(cfg *config, _ mode) pathFinder {
+	delta := cfg.number("delta", 2, math.SmallestNonzeroFloat64, unbounded)
+	return pathFinder{find: func(in *input, source analytics.Node, _ []analytics.Node) (paths, error) {
+		if err := in.checkWeights("0 or more; gds.bellmanFord takes any", func(w float64) bool { return w < 0 }); err != nil {
+			return paths{}, err
+		}
+		return pathsIn(analytics.DeltaStepping(in.job, in.Graph, source, delta), source), nil
+	}}
+}
+
+func configureBellmanFord(cfg *config, m mode) pathFinder {
+	withCycles := m == stream || m.stores() && cfg.flag(string(m)+"NegativeCycles", false)
+	return pathFinder{find: func(in *input, source analytics.Node, _ []analytics.Node) (paths, error) {
+		tree, cycles := analytics.BellmanFord(in.job, in.Graph, source)
+		if tree != nil {
+			return pathsIn(tree, source), nil
+		}
+		out := paths{at: func(i int) analytics.Path { return cycles[i] }, cycles: true}
+		for i := 0; withCycles && i < len(cycles); i++ {
+			start := cycles[i].Nodes[0]
+			out.ends = append(out.ends, analytics.Pair{Source: start, Target: start, Similarity: cycles[i].Cost()})
+		}
+		return out, nil
+	}}
+}
+
+func configureAStar(cfg *config, _ mode) pathFinder {
 	latitude, longitude := cfg.name(cfg.require("latitudeProperty")), cfg.name(cfg.require("longitudeProperty"))
 	find := func(in *input, source analytics.Node, targets []analytics.Node) (paths, error) {
 		north, northErr := in.numbers(latitude)
@@ -69,7 +103,7 @@ func configureAStar(cfg *config) pathFinder {
 	return pathFinder{[]int64{cfg.node("targetNode")}, find}
 }
 
-func configureYen(cfg *config) pathFinder {
+func configureYen(cfg *config, _ mode) pathFinder {
 	k := cfg.positive(cfg.require("k"), 1)
 	find := func(in *input, source analytics.Node, targets []analytics.Node) (paths, error) {
 		found := analytics.Yen(in.job, in.Graph, source, targets[0], k)
@@ -82,13 +116,13 @@ func configureYen(cfg *config) pathFinder {
 	return pathFinder{[]int64{cfg.node("targetNode")}, find}
 }
 
-func shortest(name, description string, configure func(*config) pathFinder) algorithm {
+func shortest(name, description string, configure func(*config, mode) pathFinder) algorithm {
 	return algorithm{
 		name: name, description: description, modes: []mode{stream, mutate, write}, output: costPairs,
 		rows: "index sourceNode targetNode totalCost nodeIds costs path", summary: "WRITTEN MILLIS " + timingColumns,
 		weighted: true, sequential: true,
 		configure: func(cfg *config, m mode) task {
-			sourceID, finder := cfg.node("sourceNode"), configure(cfg)
+			sourceID, finder := cfg.node("sourceNode"), configure(cfg, m)
 			withIDs, withCosts := m == write && cfg.flag("writeNodeIds", false), m == write && cfg.flag("writeCosts", false)
 			return task{footprint{perNode: 96}, func(in *input) (result, error) {
 				source, sourceErr := in.nodes("sourceNode", sourceID)
@@ -98,8 +132,9 @@ func shortest(name, description string, configure func(*config) pathFinder) algo
 				}
 				found, err := finder.find(in, source[0], targets)
 				return result{
-					pairs:  found.ends,
-					stream: func(c *call) error { return found.send(c, in) },
+					pairs:   found.ends,
+					summary: func() fields { return fields{"containsNegativeCycle": found.cycles} },
+					stream:  func(c *call) error { return found.send(c, in) },
 					properties: func(i int, m *graph.Map) {
 						if withIDs {
 							m.Put("nodeIds", in.idList(found.at(i).Nodes))
@@ -115,7 +150,7 @@ func shortest(name, description string, configure func(*config) pathFinder) algo
 }
 
 func (found paths) send(c *call, in *input) error {
-	withPath, withLists := c.Yields("path"), c.Yields("nodeIds") || c.Yields("costs")
+	withPath, withLists := c.Yields(c.columns[6]), c.Yields("nodeIds") || c.Yields("costs")
 	for i, ends := range found.ends {
 		var ids, costs, path graph.Value
 		if withPath || withLists {
@@ -125,7 +160,10 @@ func (found paths) send(c *call, in *input) error {
 			}
 		}
 		source, target := graph.Int(in.IDs[ends.Source]), graph.Int(in.IDs[ends.Target])
-		if err := c.emit(graph.Int(int64(i)), source, target, graph.Float(ends.Similarity), ids, costs, path); err != nil {
+		row := [...]graph.Value{
+			graph.Int(int64(i)), source, target, graph.Float(ends.Similarity), ids, costs, path, graph.Bool(found.cycles),
+		}
+		if err := c.emit(row[:len(c.columns)]...); err != nil {
 			return err
 		}
 	}

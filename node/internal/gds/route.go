@@ -23,10 +23,12 @@ type Needs struct {
 
 type use struct{ procedure, graph string }
 
-// anywhere are the calls that compute nothing: they give constants, or ask the servers concerned.
+// anywhere begins the names of calls that need no graph: they give constants, read the database, or ask the servers
+// concerned.
 var anywhere = []string{
 	"gds.version", "gds.list", "gds.listProgress", "gds.license.state", "gds.debug.arrow", "gds.debug.sysInfo",
 	"gds.graph.list", "gds.graph.exists", "gds.graph.drop", "gds.util.asNode", "gds.util.asNodes",
+	"gds.model.", "gds.pipeline.", linkPrediction,
 }
 
 // projects tells whether a procedure or function makes a graph that is not part of another.
@@ -37,7 +39,11 @@ func projects(name string) bool {
 // NeedsOf looks at the calls of a statement.
 func NeedsOf(calls []exec.Call, params *graph.Map) (n Needs) {
 	for _, c := range calls {
-		if !strings.HasPrefix(c.Name, "gds.") || slices.Contains(anywhere, c.Name) {
+		if !strings.HasPrefix(c.Name, "gds.") {
+			continue
+		}
+		c.Name = presentName(c.Name)
+		if slices.ContainsFunc(anywhere, func(prefix string) bool { return strings.HasPrefix(c.Name, prefix) }) {
 			continue
 		}
 		at := 0

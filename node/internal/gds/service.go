@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"graticule/cypher/exec"
+	"graticule/graph"
 )
 
 // Version is the GDS release whose interface is served.
@@ -29,6 +30,8 @@ type Config struct {
 	// Session returns the transaction behind exec.ProcedureContext.Server.
 	Session func(server any) Session
 	Cluster Cluster
+	// Exists tells whether a database and a user are still there. It may be nil.
+	Exists func(Owner) bool
 }
 
 // Session is the transaction in which a procedure is called.
@@ -42,7 +45,12 @@ type Session interface {
 	Commits() uint64
 	// AwaitReplicas returns when the reachable replicas have applied what the statement has committed.
 	AwaitReplicas(ctx context.Context)
+	// Runner returns a session of the caller's that is apart from the transaction.
+	Runner() Runner
 }
+
+// Runner runs and commits a statement, which sees what the earlier ones did, and returns its first column.
+type Runner func(ctx context.Context, database, statement string, parameters *graph.Map) ([]graph.Value, error)
 
 // Caller says who calls, on which database. Graphs belong to the ids, so a new user or database of an old name starts
 // without any.
@@ -94,10 +102,12 @@ func New(cfg Config) *Service {
 // Procedures returns the gds.* procedures.
 func (s *Service) Procedures() []*exec.Procedure {
 	all := slices.Concat(projectProcedures(), generateProcedures(), subgraphProcedures(), graphProcedures(),
-		propertyProcedures(), labelProcedures(), undirectedProcedures(), systemProcedures())
-	for _, a := range slices.Concat(centralities(), communities(), pathFinders(), similarities(), embeddings()) {
+		propertyProcedures(), labelProcedures(), undirectedProcedures(), systemProcedures(), modelProcedures(), exportProcedures())
+	for _, a := range slices.Concat(centralities(), communities(), partitions(), structures(), pathFinders(), walks(),
+		similarities(), embeddings(), scalings()) {
 		all = append(all, a.procedures()...)
 	}
+	all = append(all, deprecated(all)...)
 	out := make([]*exec.Procedure, len(all))
 	for i, p := range all {
 		out[i] = s.declare(p)

@@ -173,8 +173,12 @@ func TestNoArgumentCausesAFault(t *testing.T) {
 	required := map[string]any{
 		"sourceNode": int64(0), "targetNode": int64(3), "k": int64(3), "embeddingDimension": int64(4), "nodeProperties": "v",
 		"latitudeProperty": "k", "longitudeProperty": "k", "writeProperty": "out", "writeRelationshipType": "OUT",
+		"communityProperty": "k", "nodeProperty": "v", "scaler": "max",
 	}
 	for _, p := range s.Procedures() {
+		if p.Hidden { // an old name of another
+			continue
+		}
 		if strings.HasPrefix(p.Name, "gds.graph.") && !strings.HasSuffix(p.Name, ".drop") {
 			query := fmt.Sprintf("CALL %s($g%s)", p.Name, strings.Repeat(", $x", max(len(p.Inputs)-max(p.Optional, 1)-1, 0)))
 			for i, x := range odd {

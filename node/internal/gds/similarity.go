@@ -2,6 +2,7 @@ package gds
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -14,14 +15,74 @@ import (
 func similarities() []algorithm {
 	const summary = "preProcessingMillis computeMillis MILLIS postProcessingMillis nodesCompared WRITTEN " +
 		"similarityDistribution configuration"
+	const rows, iterated = "node1 node2 similarity", "ranIterations didConverge nodePairsConsidered "
 	return []algorithm{{
 		name: "nodeSimilarity", description: "Compares nodes by the neighbours that they share.", weighted: true,
-		output: similarPairs, rows: "node1 node2 similarity", summary: summary, configure: configureNodeSimilarity,
+		output: similarPairs, rows: rows, summary: summary, configure: filtering(false, configureNodeSimilarity),
+	}, {
+		name: "nodeSimilarity.filtered", description: "Node similarity from some nodes to some nodes.", weighted: true,
+		output: similarPairs, rows: rows, summary: summary, configure: filtering(true, configureNodeSimilarity),
 	}, {
 		name: "knn", description: "Finds for each node those with the most similar properties.",
-		output: similarPairs, rows: "node1 node2 similarity", configure: configureKNN,
-		summary: "ranIterations didConverge nodePairsConsidered " + summary,
+		output: similarPairs, rows: rows, summary: iterated + summary, configure: filtering(false, configureKNN),
+	}, {
+		name: "knn.filtered", description: "KNN from some nodes to some nodes.",
+		output: similarPairs, rows: rows, summary: iterated + summary, configure: filtering(true, configureKNN),
+		summaries: map[mode]string{mutate: "ranIterations nodePairsConsidered didConverge " + summary},
 	}}
+}
+
+// nodeChoice selects nodes, ascending.
+type nodeChoice func(in *input) ([]analytics.Node, error)
+
+// pairFilter has the filters of sources and targets. It is nil for an algorithm that takes none.
+type pairFilter func(in *input) (sources, targets []analytics.Node, err error)
+
+func filtering(filtered bool, configure func(*config, pairFilter) task) func(*config, mode) task {
+	return func(cfg *config, _ mode) task {
+		if !filtered {
+			return configure(cfg, nil)
+		}
+		from, to := readNodeFilter(cfg, "sourceNodeFilter"), readNodeFilter(cfg, "targetNodeFilter")
+		return configure(cfg, func(in *input) (_, _ []analytics.Node, _ error) {
+			sources, sourceErr := from(in)
+			targets, targetErr := to(in)
+			return sources, targets, cmp.Or(sourceErr, targetErr)
+		})
+	}
+}
+
+// readNodeFilter reads a label, or nodes or their ids. Those that the graph lacks select nothing.
+func readNodeFilter(cfg *config, key string) nodeChoice {
+	switch v := cfg.get(key); v.Kind() {
+	case graph.KindNull:
+		cfg.echo[key] = "NodeFilter[NoOp]"
+		return func(in *input) ([]analytics.Node, error) {
+			return analytics.Matching(in.job, len(in.IDs), func(int) bool { return true }), nil
+		}
+	case graph.KindString:
+		cfg.echo[key] = "NodeFilter[label=" + v.AsString() + "]"
+		return func(in *input) ([]analytics.Node, error) {
+			labelled, known := in.Projection.Labels[v.AsString()]
+			if !known {
+				return nil, invalid("The label `%s` of `%s` does not exist in the graph.", v.AsString(), key)
+			}
+			place := analytics.Places(len(in.Projection.IDs), labelled)
+			return analytics.Matching(in.job, len(in.IDs), func(u int) bool {
+				return place[in.Projected(analytics.Node(u))] != analytics.None
+			}), nil
+		}
+	}
+	ids := slices.Compact(slices.Sorted(slices.Values(cfg.nodes(key))))
+	cfg.echo[key] = "NodeFilter" + strings.ReplaceAll(fmt.Sprint(ids), " ", ", ")
+	return func(in *input) (nodes []analytics.Node, _ error) {
+		for _, id := range ids {
+			if u, found := in.IDs.Find(id); found {
+				nodes = append(nodes, u)
+			}
+		}
+		return nodes, nil
+	}
 }
 
 func similar(pairs []analytics.Pair, more fields) result {
@@ -44,7 +105,7 @@ func topOrBottom(cfg *config, topKey, bottomKey string, standard int) int {
 	return -bottom
 }
 
-func configureNodeSimilarity(cfg *config, _ mode) task {
+func configureNodeSimilarity(cfg *config, filter pairFilter) task {
 	c := analytics.SimilarityConfig{
 		Metric:    analytics.SetMetric(cfg.choice("similarityMetric", "JACCARD", "OVERLAP", "COSINE")),
 		Cutoff:    cfg.number("similarityCutoff", 1e-42, 0, 1),
@@ -69,7 +130,15 @@ func configureNodeSimilarity(cfg *config, _ mode) task {
 		if findComponents {
 			c.Components = lookUp(analytics.WCC(in.job, in.Graph, 0), in.IDs)
 		}
-		pairs, compared := analytics.NodeSimilarity(in.job, in.Graph, c)
+		var pairs []analytics.Pair
+		var compared int
+		if filter == nil {
+			pairs, compared = analytics.NodeSimilarity(in.job, in.Graph, c)
+		} else if sources, targets, err := filter(in); err != nil {
+			return result{}, err
+		} else {
+			pairs, compared = analytics.FilteredNodeSimilarity(in.job, in.Graph, c, sources, targets)
+		}
 		if err := in.job.Reserve(48 * int64(max(len(pairs)-memory.pairsPerNode*len(in.IDs), 0))); err != nil {
 			return result{}, err
 		}
@@ -77,7 +146,7 @@ func configureNodeSimilarity(cfg *config, _ mode) task {
 	}}
 }
 
-func configureKNN(cfg *config, _ mode) task {
+func configureKNN(cfg *config, filter pairFilter) task {
 	c := analytics.KNNConfig{
 		K: cfg.positive("topK", 10), MaxIterations: cfg.positive("maxIterations", 100), Seed: cfg.seed("randomSeed"),
 		SampleRate: cfg.number("sampleRate", 0.5, 1e-9, 1), DeltaThreshold: cfg.number("deltaThreshold", 0.001, 0, 1),
@@ -88,6 +157,7 @@ func configureKNN(cfg *config, _ mode) task {
 	if cfg.has("randomSeed") && cfg.positive("concurrency", 4) > 1 {
 		cfg.fail(invalid("`randomSeed` needs `concurrency: 1`, since only then is the result repeatable."))
 	}
+	only := analytics.KNNFilter{Fill: filter != nil && cfg.flag("seedTargetNodes", false)}
 	var names, metrics []string
 	cfg.entries("nodeProperties", "metric", items(cfg.get(cfg.require("nodeProperties"))), func(name, _ string, e *config) {
 		names, metrics = append(names, name), append(metrics, strings.ToUpper(e.name("metric")))
@@ -106,7 +176,15 @@ func configureKNN(cfg *config, _ mode) task {
 		if cfg.echo["nodeProperties"] = used; walks {
 			c.Walk = in.Graph
 		}
-		found := analytics.KNN(in.job, len(in.IDs), meanOf(measures), c)
+		var found analytics.KNNResult
+		var err error
+		if filter == nil {
+			found = analytics.KNN(in.job, len(in.IDs), meanOf(measures), c)
+		} else if only.Sources, only.Targets, err = filter(in); err != nil {
+			return result{}, err
+		} else {
+			found = analytics.FilteredKNN(in.job, len(in.IDs), meanOf(measures), c, only)
+		}
 		counts := fields{"nodesCompared": len(in.IDs), "nodePairsConsidered": found.Comparisons}
 		return similar(found.Pairs, counts.with(convergence(found.Convergence))), nil
 	}}

@@ -26,7 +26,7 @@ func TestGeneratedGraphs(t *testing.T) {
 	s.refuses("CALL gds.graph.generate('huge', 2000000000, 2000000000)", "needs an estimated")
 	s.rows("CALL gds.graph.sample.rwr('part', 'a')")
 	s.refuses("CALL gds.graph.nodeLabel.write('part', 'L', {nodeFilter: '*'})", "does not support the `write` mode")
-	s.refuses("CALL gds.graph.export('a', {dbName: 'copy'})", "gds.list() shows")
+	s.refuses("CALL gds.graph.export.csv('a', {exportName: 'copy'})", "gds.list() shows")
 }
 
 func TestSamplesFollowWeightedRelationships(t *testing.T) {

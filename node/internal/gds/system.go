@@ -60,7 +60,9 @@ func systemInfo(c *call) error {
 func listOperations(c *call) error {
 	var rows [][]string
 	for _, p := range c.service.Procedures() {
-		rows = append(rows, []string{p.Name, p.Description, p.Signature, "procedure"})
+		if !p.Hidden {
+			rows = append(rows, []string{p.Name, p.Description, p.Signature, "procedure"})
+		}
 	}
 	for _, f := range c.service.Functions() {
 		rows = append(rows, []string{f.Name, f.Description, f.Signature, "function"})

@@ -55,7 +55,7 @@ type Host struct {
 // New makes the service, with the host as its cluster.
 func New(deps Deps, cfg gds.Config) *Host {
 	h := &Host{deps: deps, metrics: newMetrics()}
-	cfg.Cluster = h
+	cfg.Cluster, cfg.Exists = h, h.exists
 	h.Service = gds.New(cfg)
 	return h
 }
@@ -75,6 +75,12 @@ func (h *Host) Run(ctx context.Context) {
 			return exists && users[o.UserID], here
 		})
 	}
+}
+
+func (h *Host) exists(o gds.Owner) bool {
+	users, hosted := h.owners()
+	_, exists := hosted[o.DatabaseID]
+	return exists && users[o.UserID]
 }
 
 func (h *Host) owners() (users, hosted map[string]bool) {

@@ -5,7 +5,10 @@ import (
 	"context"
 	"slices"
 
+	"graticule/bolt"
 	"graticule/cypher/exec"
+	"graticule/graph"
+	"graticule/node/internal/activity"
 	"graticule/node/internal/gds"
 	"graticule/node/internal/gdshost"
 )
@@ -58,4 +61,27 @@ func (s analyticsSession) Commits() uint64 {
 		return r.Store.Commits()
 	}
 	return 0
+}
+
+func (s analyticsSession) Runner() gds.Runner {
+	t := s.t
+	// It counts as a client of this server, since the other database may be on other servers.
+	own := &session{m: t.session.m, principal: t.session.principal, client: activity.Client{ConnInfo: t.session.client.ConnInfo}}
+	own.client.RoutingContext = map[string]string{}
+	var bookmarks []string
+	return func(ctx context.Context, database, text string, params *graph.Map) (column []graph.Value, err error) {
+		cfg := bolt.TxConfig{Database: database, Bookmarks: bookmarks, ImpersonatedUser: t.config.ImpersonatedUser}
+		res, err := own.Run(ctx, cfg, text, params)
+		if err != nil {
+			return nil, err
+		}
+		_, err = res.Fetch(ctx, -1, func(row []graph.Value) error {
+			column = append(column, row[0])
+			return nil
+		})
+		if err == nil {
+			bookmarks = []string{res.Summary().Bookmark}
+		}
+		return column, cmp.Or(err, res.Close(ctx))
+	}
 }
