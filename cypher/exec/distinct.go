@@ -140,7 +140,8 @@ func (s *intSet) find(i int64) int {
 
 // idSet is a set of entity ids, which are dense: a bitmap in pages.
 type idSet struct {
-	pages []*[idPage / 64]uint64
+	pages   []*[idPage / 64]uint64
+	virtual intSet // the negative ids, which are not
 }
 
 const idPage = 4096
@@ -148,6 +149,9 @@ const idPage = 4096
 func (s *idSet) add(id uint64) (fresh bool, bytes int64) {
 	p := id / idPage
 	if p >= uint64(len(s.pages)) {
+		if int64(id) < 0 {
+			return s.virtual.add(int64(id))
+		}
 		n := max(p+1, uint64(len(s.pages)*2))
 		bytes = int64(8 * (n - uint64(len(s.pages))))
 		s.pages = append(s.pages, make([]*[idPage / 64]uint64, n-uint64(len(s.pages)))...)
@@ -165,6 +169,11 @@ func (s *idSet) add(id uint64) (fresh bool, bytes int64) {
 }
 
 func (s *idSet) each(f func(id uint64)) {
+	for _, id := range s.virtual.slots {
+		if id != 0 {
+			f(uint64(id))
+		}
+	}
 	for p, page := range s.pages {
 		if page == nil {
 			continue
@@ -178,6 +187,9 @@ func (s *idSet) each(f func(id uint64)) {
 }
 
 func (s *idSet) has(id uint64) bool {
+	if int64(id) < 0 {
+		return s.virtual.has(int64(id))
+	}
 	p := id / idPage
 	return p < uint64(len(s.pages)) && s.pages[p] != nil && s.pages[p][id%idPage/64]&(1<<(id%64)) != 0
 }

@@ -148,6 +148,9 @@ func (t *idTable) get(id graph.NodeID) (at int32, ok bool) {
 func (t *idTable) set(id graph.NodeID, at int32) {
 	p := uint64(id) / tablePage
 	if p >= uint64(len(t.pages)) {
+		if int64(id) < 0 { // a virtual node, to which no relationship leads
+			return
+		}
 		t.pages = append(t.pages, make([]*[tablePage]int32, p+1-uint64(len(t.pages)))...)
 	}
 	if t.pages[p] == nil {
