@@ -67,7 +67,7 @@ func TestApoc(t *testing.T) {
 		{"CREATE INDEX gone FOR (n:G) ON (n.x)", "CALL apoc.schema.assert({A: ['x', ['y', 'z']]}, {B: ['id']}) YIELD label, keys, unique, action RETURN label, keys, unique, action", "G, [x], false, DROPPED; A, [x], false, CREATED; A, [y, z], false, CREATED; B, [id], true, CREATED"},
 
 		{"", "CALL apoc.load.json('[{\"a\": 1}, {\"a\": 2.5}]') YIELD value RETURN value.a", "1; 2.5"},
-		{"", "CALL apoc.load.json('{\"items\": [{\"n\": \"x\"}, {\"n\": \"y\"}]}', '$.items[*].n') YIELD value RETURN value.result", "x; y"},
+		{"", "CALL apoc.load.json('{\"items\": [{\"n\": \"x\"}, {\"n\": \"y\"}]}', '$.items[*].n') YIELD value RETURN value.result", "[x, y]"},
 		{"", "CALL apoc.load.jsonArray('[1, true, null]') YIELD value RETURN value", "[1, true, null]"},
 		{"", "CALL apoc.load.json('people.json') YIELD value RETURN value.name", "Ada"},
 

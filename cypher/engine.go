@@ -46,6 +46,8 @@ func New(more exec.Procedures) *Engine {
 		e.lib.Functions[lowerASCII(f.Name)] = f
 	}
 	e.lib.Prepare = e.nested
+	runSchema := apoc.RunSchema(e.nestedSchema)
+	e.lib.Procedures[lowerASCII(runSchema.Name)] = runSchema
 	for name, p := range more {
 		e.lib.Procedures[name] = p
 	}
@@ -77,6 +79,18 @@ func (e *Engine) nested(text string) (*exec.Plan, error) {
 		return nil, status.New(status.UnsupportedOperation, "50N42", "Procedures run queries only, not commands: %s", text)
 	}
 	return p.plan, nil
+}
+
+// nestedSchema is an apoc.SchemaRunner.
+func (e *Engine) nestedSchema(c *exec.ProcedureContext, text string, params *graph.Map) (bool, error) {
+	p, err := e.Prepare(text, 5)
+	if err != nil || p.kind != Schema {
+		return false, nil // as a query it may use its parameters as variables
+	}
+	if !p.stmt.Explain {
+		_, _, err = p.runSchema(c.Graph, p.stmt.Command, params, c.Host())
+	}
+	return true, err
 }
 
 // Version is that of the language it is in.

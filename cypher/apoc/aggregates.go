@@ -130,10 +130,10 @@ func bestItems(c *fn.Context, pairs []graph.Value, limit int64, better func(c *f
 func gathered(c *fn.Context, a []graph.Value) (graph.Value, error) {
 	nodes, rels := []graph.Value{}, []graph.Value{}
 	seenNodes, seenRels := map[graph.NodeID]bool{}, map[graph.RelID]bool{}
-	node := func(n graph.NodeID) {
-		if !seenNodes[n] {
-			seenNodes[n] = true
-			nodes = append(nodes, graph.NodeRef(n))
+	node := func(n graph.Value) {
+		if !seenNodes[n.NodeID()] {
+			seenNodes[n.NodeID()] = true
+			nodes = append(nodes, n)
 		}
 	}
 	var add func(v graph.Value)
@@ -141,12 +141,12 @@ func gathered(c *fn.Context, a []graph.Value) (graph.Value, error) {
 		c.Work(1)
 		switch v.Kind() {
 		case graph.KindNode:
-			node(v.NodeID())
+			node(v)
 		case graph.KindRel:
 			if r := v.RelID(); !seenRels[r] {
 				seenRels[r] = true
-				rels = append(rels, graph.RelRef(r))
-				start, end, _ := c.Entities.Ends(r)
+				rels = append(rels, v)
+				start, end := relEnds(c, v)
 				node(start)
 				node(end)
 			}

@@ -45,6 +45,7 @@ func ofNulls(signature, description string, eval body) *fn.Function {
 		}
 		t := argumentOf(typ)
 		t.name, t.needed = strings.CutSuffix(strings.Fields(declared)[0], "!")
+		t.options = optionsOf(name, t.name)
 		types, defaults = append(types, t), append(defaults, literal(text, typ))
 	}
 	f.Max = len(types)
@@ -57,12 +58,15 @@ func ofNulls(signature, description string, eval body) *fn.Function {
 			if t.needed && a[i].IsNull() {
 				return graph.Null, refused(name, t.missing())
 			}
-			if t.fits(c, a[i]) {
+			if t.options == nil && t.fits(c, a[i]) {
 				continue
 			}
 			v, err := t.of(c, a[i])
+			if err == nil {
+				v, err = t.options.check(v)
+			}
 			if err != nil {
-				return graph.Null, err
+				return graph.Null, refused(name, err)
 			}
 			a = slices.Clone(a)
 			a[i] = v
@@ -114,6 +118,9 @@ func literal(text, typ string) graph.Value {
 		return graph.List(nil)
 	case text == "{}":
 		return graph.MapOf(&graph.Map{})
+	case typ == "LIST<FLOAT>":
+		list, _ := (&jsonReader{text: text}).value(0)
+		return list
 	case typ == "BOOLEAN":
 		return graph.Bool(text == "true")
 	case typ == "INTEGER":
@@ -133,6 +140,7 @@ type argument struct {
 	element *argument // of a list; nil when its elements may be anything
 	name    string
 	needed  bool // it must not be null
+	options optionSpecs
 }
 
 // missing is the error of a null where there must be an argument.

@@ -27,14 +27,19 @@ func cloning() []*exec.Procedure {
 	}
 }
 
+// removal gives the map with which SET += removes some properties.
+func removal(keys []string) graph.Value {
+	m := &graph.Map{}
+	for _, k := range keys {
+		m.Put(k, graph.Null)
+	}
+	return graph.MapOf(m)
+}
+
 // copies makes a copy of each node without some properties, and gives rows as
 // apoc.refactor.cloneNodes does.
 func (c *call) copies(nodes []graph.Value, without []string) ([][]graph.Value, error) {
-	skipped := &graph.Map{}
-	for _, k := range without {
-		skipped.Put(k, graph.Null)
-	}
-	rows, err := c.Query("CYPHER 5 UNWIND $nodes AS n CREATE (x:$(labels(n))) SET x = properties(n) SET x += $skipped RETURN id(n), x, null", params("nodes", graph.List(nodes), "skipped", graph.MapOf(skipped)))
+	rows, err := c.Query("CYPHER 5 UNWIND $nodes AS n CREATE (x:$(labels(n))) SET x = properties(n) SET x += $skipped RETURN id(n), x, null", params("nodes", graph.List(nodes), "skipped", removal(without)))
 	if err != nil {
 		return nil, err
 	}
@@ -70,6 +75,8 @@ func cloneSubgraph(c *call) ([][]graph.Value, error) {
 	for _, pair := range option(config, "standinNodes").AsListOrNil() {
 		if p := pair.AsListOrNil(); len(p) == 2 && p[0].Kind() == graph.KindNode && p[1].Kind() == graph.KindNode {
 			copy[p[0].NodeID()] = p[1]
+		} else if !pair.IsNull() {
+			return nil, illegal("`standinNodes` must hold pairs of nodes, but has %.60s", javaText(pair))
 		}
 	}
 	var nodes []graph.Value
@@ -101,7 +108,8 @@ func cloneSubgraph(c *call) ([][]graph.Value, error) {
 			links = append(links, graph.List([]graph.Value{row[0], x, y}))
 		}
 	}
-	_, err = c.Query("UNWIND $links AS l WITH l[0] AS r, l[1] AS x, l[2] AS y CREATE (x)-[s:$(type(r))]->(y) SET s = properties(r)", params("links", graph.List(links)))
+	_, err = c.Query("UNWIND $links AS l WITH l[0] AS r, l[1] AS x, l[2] AS y CREATE (x)-[s:$(type(r))]->(y) SET s = properties(r) SET s += $skipped",
+		params("links", graph.List(links), "skipped", removal(texts(option(config, "skipProperties")))))
 	return rows, err
 }
 

@@ -37,10 +37,10 @@ func creating() []*exec.Procedure {
 				return "WITH $from AS a, $to AS b CREATE (a)-[r:" + quote(c.text("relType")) + "]->(b) SET r += $props RETURN r",
 					params("from", c.arg("from"), "to", c.arg("to"), "props", graph.MapOf(c.mapping("props"))), checked(c.text("relType"))
 			})),
-		procedure("WRITE", "apoc.create.addLabels(nodes :: ANY, labels :: LIST<STRING>) :: (node :: NODE)", "Gives nodes more labels.", labelling("SET")),
-		procedure("WRITE", "apoc.create.removeLabels(nodes :: ANY, labels :: LIST<STRING>) :: (node :: NODE)", "Takes labels from nodes.", labelling("REMOVE")),
+		procedure("WRITE", "apoc.create.addLabels(nodes :: ANY, labels :: LIST<STRING>) :: (node :: NODE)", "Gives nodes more labels.", orVirtual("nodes", relabel(true, true), labelling("SET"))),
+		procedure("WRITE", "apoc.create.removeLabels(nodes :: ANY, labels :: LIST<STRING>) :: (node :: NODE)", "Takes labels from nodes.", orVirtual("nodes", relabel(true, false), labelling("REMOVE"))),
 		procedure("WRITE", "apoc.create.setLabels(nodes :: ANY, labels :: LIST<STRING>) :: (node :: NODE)", "Gives nodes these labels and no others.",
-			func(c *call) ([][]graph.Value, error) {
+			orVirtual("nodes", relabel(false, true), func(c *call) ([][]graph.Value, error) {
 				old, err := c.Query(nodesOf+" UNWIND labels(n) AS l WITH DISTINCT l WHERE NOT l IN $keep RETURN l", params("nodes", c.arg("nodes"), "keep", graph.Strings(c.names("labels"))))
 				if err != nil {
 					return nil, err
@@ -61,7 +61,7 @@ func creating() []*exec.Procedure {
 					return nil, err
 				}
 				return rows.Values, nil
-			}),
+			})),
 		procedure("WRITE", "apoc.create.setProperty(nodes :: ANY, key :: STRING, value :: ANY) :: (node :: NODE)", "Sets one property of nodes.",
 			properties(nodesOf, "nodes", setOne)),
 		procedure("WRITE", "apoc.create.setProperties(nodes :: ANY, keys :: LIST<STRING>, values :: LIST<ANY>) :: (node :: NODE)", "Sets properties of nodes.",
@@ -80,13 +80,17 @@ func creating() []*exec.Procedure {
 // properties makes a body that changes the entities which given binds to n. A property
 // that change gives as null goes.
 func properties(given, name string, change func(c *call) (*graph.Map, error)) func(c *call) ([][]graph.Value, error) {
-	return statement(func(c *call) (string, *graph.Map, error) {
+	ofVirtual := func(c *call, v graph.Value) (graph.Value, error) {
+		m, err := change(c)
+		return withProperties(v, m), err
+	}
+	return orVirtual(name, ofVirtual, statement(func(c *call) (string, *graph.Map, error) {
 		m, err := change(c)
 		if err == nil {
 			err = checked(m.Keys()...)
 		}
 		return given + " SET n += $props RETURN n", params(name, c.arg(name), "props", graph.MapOf(m)), err
-	})
+	}))
 }
 
 func setOne(c *call) (*graph.Map, error) { return params(c.text("key"), c.arg("value")), nil }

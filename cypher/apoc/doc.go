@@ -10,5 +10,7 @@
 // Most of a procedure is Cypher: it puts names and options into a statement and
 // runs that in the transaction of the call (exec.ProcedureContext.Query), so
 // that what it reads is validated and what it writes is logged like any other
-// statement. The package has no state, no goroutines and no I/O of its own.
+// statement. The options of all config maps are declared in options.go and
+// checked before a body runs. Files and URLs are opened through exec, background
+// jobs run in a Scheduler of the server, and the package has no goroutines.
 package apoc

@@ -12,17 +12,17 @@ import (
 
 // entityFunctions ask for parts of nodes and relationships: apoc.node.*, apoc.rel.* and apoc.label.*.
 func entityFunctions() []*fn.Function {
-	end := func(of func(start, end graph.NodeID) graph.NodeID) body {
-		return func(c *fn.Context, a []graph.Value) (graph.Value, error) {
-			start, end, _ := c.Entities.Ends(a[0].RelID())
-			return graph.NodeRef(of(start, end)), nil
-		}
+	end := func(of func(start, end graph.Value) graph.Value) body {
+		return func(c *fn.Context, a []graph.Value) (graph.Value, error) { return of(relEnds(c, a[0])), nil }
 	}
 	return []*fn.Function{
 		function("apoc.node.id(node :: NODE) :: INTEGER", "The number of the node.", func(_ *fn.Context, a []graph.Value) (graph.Value, error) {
 			return graph.Int(int64(a[0].NodeID())), nil
 		}),
 		function("apoc.node.labels(node :: NODE) :: LIST<ANY>", "The labels of the node.", func(c *fn.Context, a []graph.Value) (graph.Value, error) {
+			if a[0].IsVirtual() {
+				return graph.Strings(a[0].AsNode().Labels), nil
+			}
 			labels, _ := c.Entities.Labels(a[0].NodeID())
 			return labels, nil
 		}),
@@ -30,10 +30,10 @@ func entityFunctions() []*fn.Function {
 			return graph.Int(int64(a[0].RelID())), nil
 		}),
 		function("apoc.rel.type(rel :: RELATIONSHIP) :: STRING", "The type of the relationship.", func(c *fn.Context, a []graph.Value) (graph.Value, error) {
-			return graph.String(c.Entities.RelationshipType(a[0].RelID())), nil
+			return graph.String(relType(c, a[0])), nil
 		}),
-		function("apoc.rel.startNode(rel :: RELATIONSHIP) :: NODE", "The node where the relationship begins.", end(func(start, _ graph.NodeID) graph.NodeID { return start })),
-		function("apoc.rel.endNode(rel :: RELATIONSHIP) :: NODE", "The node where the relationship ends.", end(func(_, end graph.NodeID) graph.NodeID { return end })),
+		function("apoc.rel.startNode(rel :: RELATIONSHIP) :: NODE", "The node where the relationship begins.", end(func(start, _ graph.Value) graph.Value { return start })),
+		function("apoc.rel.endNode(rel :: RELATIONSHIP) :: NODE", "The node where the relationship ends.", end(func(_, end graph.Value) graph.Value { return end })),
 		ofNulls("apoc.label.exists(node :: ANY, label :: STRING) :: BOOLEAN", "Whether the node has the label or the relationship the type.", func(c *fn.Context, a []graph.Value) (graph.Value, error) {
 			kind := a[0].Kind()
 			if a[1].IsNull() && (kind == graph.KindNode || kind == graph.KindRel) {
@@ -41,10 +41,9 @@ func entityFunctions() []*fn.Function {
 			}
 			switch kind {
 			case graph.KindNode:
-				labels, _ := c.Entities.Labels(a[0].NodeID())
-				return graph.Bool(slices.Contains(texts(labels), a[1].AsString())), nil
+				return graph.Bool(slices.Contains(nodeLabels(c, a[0]), a[1].AsString())), nil
 			case graph.KindRel:
-				return graph.Bool(c.Entities.RelationshipType(a[0].RelID()) == a[1].AsString()), nil
+				return graph.Bool(relType(c, a[0]) == a[1].AsString()), nil
 			}
 			return graph.False, nil
 		}),
@@ -54,10 +53,10 @@ func entityFunctions() []*fn.Function {
 				return graph.True, nil
 			case graph.KindNode:
 				_, there := c.Entities.Labels(a[0].NodeID())
-				return graph.Bool(!there), nil
+				return graph.Bool(!there && !a[0].IsVirtual()), nil
 			case graph.KindRel:
 				_, _, there := c.Entities.Ends(a[0].RelID())
-				return graph.Bool(!there), nil
+				return graph.Bool(!there && !a[0].IsVirtual()), nil
 			}
 			return graph.Null, illegal("expected Node or Relationship but was %s", strings.TrimPrefix(javaClass(a[0]), "java.lang."))
 		}),
@@ -77,15 +76,15 @@ func pathFunctions() []*fn.Function {
 					break
 				}
 				c.Work(1)
-				start, end, _ := c.Entities.Ends(r.RelID())
+				start, end := relEnds(c, r)
 				switch at := p.Nodes[len(p.Nodes)-1].NodeID(); at {
-				case start:
-				case end:
+				case start.NodeID():
+				case end.NodeID():
 					end = start
 				default:
 					return graph.Null, illegal("Node[%d] not connected to this relationship[%d]", at, r.RelID())
 				}
-				p.Nodes, p.Rels = append(p.Nodes, graph.NodeRef(end)), append(p.Rels, r)
+				p.Nodes, p.Rels = append(p.Nodes, end), append(p.Rels, r)
 			}
 			return graph.PathOf(p), nil
 		}),

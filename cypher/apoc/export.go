@@ -151,7 +151,7 @@ func (x *export) json(s *selection) error {
 
 func idText(v graph.Value) string {
 	if v.Kind() == graph.KindNode {
-		return strconv.FormatUint(uint64(v.NodeID()), 10)
+		return strconv.FormatInt(int64(v.NodeID()), 10)
 	}
-	return strconv.FormatUint(uint64(v.RelID()), 10)
+	return strconv.FormatInt(int64(v.RelID()), 10)
 }

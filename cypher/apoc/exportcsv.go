@@ -24,7 +24,7 @@ func (x *export) csv(s *selection) error {
 		err := s.rows(line, func(row []graph.Value) error {
 			fields := make([]string, len(row))
 			for i, v := range row {
-				if fields[i], err = x.cell(v); err != nil {
+				if fields[i], err = x.field(v); err != nil {
 					return err
 				}
 				switch v.Kind() {
@@ -45,20 +45,19 @@ func (x *export) csv(s *selection) error {
 		x.batches++
 		return cmp.Or(err, x.result(true))
 	}
-	ofNodes, err := x.keys(s.nodes)
+	nodeHeader, ofNodes, err := x.header(s.nodes, "_id:id", "_labels:label")
 	if err != nil {
 		return err
 	}
-	ofRels, err := x.keys(s.rels)
+	relHeader, ofRels, err := x.header(s.rels, "_start:id", "_end:id", "_type:label")
 	if err != nil {
 		return err
 	}
-	line(slices.Concat([]string{"_id", "_labels"}, ofNodes, []string{"_start", "_end", "_type"}, ofRels))
+	line(slices.Concat(nodeHeader, relHeader))
 	err = s.nodes(func(n graph.Value) error {
 		fields := []string{idText(n), ""}
-		labels, _ := x.w.c.Entities.Labels(n.NodeID())
-		for _, l := range labels.AsListOrNil() {
-			fields[1] += ":" + l.AsString()
+		for _, l := range nodeLabels(x.w.c, n) {
+			fields[1] += ":" + l
 		}
 		if fields, err = x.values(fields, n, ofNodes); err != nil {
 			return err
@@ -71,8 +70,8 @@ func (x *export) csv(s *selection) error {
 		return err
 	}
 	err = s.rels(func(r graph.Value) error {
-		start, end, _ := x.w.c.Entities.Ends(r.RelID())
-		fields, err := x.values([]string{idText(graph.NodeRef(start)), idText(graph.NodeRef(end)), x.w.c.Entities.RelationshipType(r.RelID())}, r, ofRels)
+		start, end := relEnds(x.w.c, r)
+		fields, err := x.values([]string{idText(start), idText(end), relType(x.w.c, r)}, r, ofRels)
 		if err != nil {
 			return err
 		}
@@ -94,17 +93,36 @@ func (x *export) endBatch() error {
 	return x.drain()
 }
 
-// keys gives the names of all properties of entities, in order.
-func (x *export) keys(entities scan) ([]string, error) {
-	all := map[string]bool{}
-	err := x.described(entities, func(e *exported) error {
-		for _, k := range e.properties.Keys() {
-			all[k] = true
+// header gives the fixed columns and one for each property of entities, and the keys of those in order. With
+// `useTypes`, a column whose values are all integers or all floats says so.
+func (x *export) header(entities scan, fixed ...string) (columns, keys []string, err error) {
+	suffixes := map[string]string{}
+	err = x.described(entities, func(e *exported) error {
+		for i := range e.properties.Len() {
+			key, v := e.properties.At(i)
+			suffix := numberSuffixes[v.Kind()]
+			if before, seen := suffixes[key]; seen && before != suffix {
+				suffix = ""
+			}
+			suffixes[key] = suffix
 		}
 		return nil
 	})
-	return slices.Sorted(maps.Keys(all)), err
+	keys = slices.Sorted(maps.Keys(suffixes))
+	if !truth(x.config, "useTypes", false) {
+		for _, column := range fixed {
+			columns = append(columns, column[:strings.IndexByte(column, ':')])
+		}
+		return append(columns, keys...), keys, err
+	}
+	slices.SortFunc(keys, func(a, b string) int { return strings.Compare(a+suffixes[a], b+suffixes[b]) })
+	for _, key := range keys {
+		fixed = append(fixed, key+suffixes[key])
+	}
+	return fixed, keys, err
 }
+
+var numberSuffixes = map[graph.Kind]string{graph.KindInt: ":int", graph.KindFloat: ":float"}
 
 // values appends a field for each property of an entity.
 func (x *export) values(fields []string, entity graph.Value, keys []string) ([]string, error) {
@@ -114,13 +132,24 @@ func (x *export) values(fields []string, entity graph.Value, keys []string) ([]s
 	}
 	for _, k := range keys {
 		v, _ := p.Get(k)
-		text, err := x.cell(v)
+		text, err := x.field(v)
 		if err != nil {
 			return nil, err
 		}
 		fields = append(fields, text)
 	}
 	return fields, nil
+}
+
+// nullField stands for null among fields. It is no UTF-8, so no value has this text.
+const nullField = "\xff"
+
+// field is cell that keeps null apart from the empty string.
+func (x *export) field(v graph.Value) (string, error) {
+	if v.IsNull() {
+		return nullField, nil
+	}
+	return x.cell(v)
 }
 
 // cell gives a value as a field: what has parts is written as JSON.
@@ -140,12 +169,13 @@ func (x *export) cell(v graph.Value) (string, error) {
 type csvFormat struct {
 	delimiter string
 	quotes    string // always, ifNeeded or none
+	nulls     bool   // null is never quoted, and the empty string is
 }
 
 func csvFormatOf(config *graph.Map) (f csvFormat, err error) {
-	f = csvFormat{",", "always"}
+	f = csvFormat{",", "always", truth(config, "differentiateNulls", false)}
 	if d := option(config, "delim"); d.Kind() == graph.KindString {
-		if f.delimiter = d.AsString(); utf8.RuneCountInString(f.delimiter) != 1 {
+		if f.delimiter = strings.Replace(d.AsString(), `\t`, "\t", 1); utf8.RuneCountInString(f.delimiter) != 1 {
 			return f, failed("Illegal delimiter '%s'", f.delimiter)
 		}
 	}
@@ -169,7 +199,13 @@ func (f csvFormat) fields(out []byte, fields []string) []byte {
 		if i > 0 {
 			out = append(out, f.delimiter...)
 		}
-		if f.quotes == "none" || f.quotes == "ifNeeded" && !strings.ContainsAny(text, f.delimiter+"\"\r\n") {
+		if text == nullField {
+			if text = ""; f.nulls {
+				continue
+			}
+		}
+		needed := strings.ContainsAny(text, f.delimiter+"\"\r\n") || text == "" && f.nulls
+		if f.quotes == "none" || f.quotes == "ifNeeded" && !needed {
 			out = append(out, text...)
 			continue
 		}

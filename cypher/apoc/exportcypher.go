@@ -129,16 +129,21 @@ func (w *script) endTransaction() error {
 }
 
 func (w *script) schema(keyless bool, wanted func(name string) bool) error {
-	create := func(name, command string) {
+	createAs := func(name, shown, command string) {
 		if truth(w.config, "ifNotExists", false) {
-			command = strings.Replace(command, ddl.Name(name), ddl.Name(name)+" IF NOT EXISTS", 1)
+			shown += " IF NOT EXISTS"
 		}
-		w.statement(command)
+		w.statement(strings.Replace(command, " "+ddl.Name(name), shown, 1))
 	}
+	create := func(name, command string) { createAs(name, " "+ddl.Name(name), command) }
 	for _, d := range w.c.Graph.Indexes() {
 		if d.Constraint == "" && slices.ContainsFunc(d.Labels, wanted) {
 			w.literals.cypher25 = d.Type == graph.IndexVector && (len(d.Labels) > 1 || ddl.Filters(d) != nil)
-			create(d.Name, ddl.Index(d))
+			if d.Type == graph.IndexFulltext || d.Type == graph.IndexVector || truth(w.config, "saveIndexNames", true) {
+				create(d.Name, ddl.Index(d)) // queries name these two kinds
+			} else {
+				createAs(d.Name, "", ddl.Index(d))
+			}
 		}
 	}
 	for _, d := range w.constraints {

@@ -11,7 +11,8 @@ import (
 type exportWriter struct {
 	jsonWriter
 	json bool
-	full bool // with properties, in JSON
+
+	nodeProperties, relProperties bool // are written, in JSON
 }
 
 // record writes a row by its columns, or an entity.
@@ -89,15 +90,14 @@ func (w *exportWriter) entityInField(v graph.Value) error {
 	}
 	w.out = append(append(w.out, `{"id":`...), idText(v)...)
 	if v.Kind() == graph.KindNode {
-		labels, _ := w.c.Entities.Labels(v.NodeID())
 		w.out = append(w.out, `,"labels":`...)
-		err = w.all(labels.AsListOrNil())
+		err = w.all(graph.Strings(nodeLabels(w.c, v)).AsList())
 	} else {
-		start, end, _ := w.c.Entities.Ends(v.RelID())
+		start, end := relEnds(w.c, v)
 		w.out = append(w.out, `,"type":`...)
-		w.text(w.c.Entities.RelationshipType(v.RelID()))
-		w.out = append(append(w.out, `,"start":`...), idText(graph.NodeRef(start))...)
-		w.out = append(append(w.out, `,"end":`...), idText(graph.NodeRef(end))...)
+		w.text(relType(w.c, v))
+		w.out = append(append(w.out, `,"start":`...), idText(start)...)
+		w.out = append(append(w.out, `,"end":`...), idText(end)...)
 	}
 	if err != nil {
 		return err
@@ -116,17 +116,17 @@ func (w *exportWriter) entity(v graph.Value) error {
 		return w.node(v)
 	}
 	w.out = append(append(append(w.out, `{"type":"relationship","id":"`...), idText(v)...), `","label":`...)
-	w.text(w.c.Entities.RelationshipType(v.RelID()))
+	w.text(relType(w.c, v))
 	if err := w.properties(v); err != nil {
 		return err
 	}
-	start, end, _ := w.c.Entities.Ends(v.RelID())
+	start, end := relEnds(w.c, v)
 	w.out = append(w.out, `,"start":{`...)
-	if err := w.node(graph.NodeRef(start)); err != nil {
+	if err := w.node(start); err != nil {
 		return err
 	}
 	w.out = append(w.out, `,"end":{`...)
-	err := w.node(graph.NodeRef(end))
+	err := w.node(end)
 	w.out = append(w.out, '}')
 	return err
 }
@@ -134,7 +134,7 @@ func (w *exportWriter) entity(v graph.Value) error {
 // node writes what is told of a node, from its id on.
 func (w *exportWriter) node(v graph.Value) error {
 	w.out = append(append(append(w.out, `"id":"`...), idText(v)...), '"')
-	if labels, _ := w.c.Entities.Labels(v.NodeID()); len(labels.AsListOrNil()) > 0 {
+	if labels := graph.Strings(nodeLabels(w.c, v)); len(labels.AsListOrNil()) > 0 {
 		w.out = append(w.out, `,"labels":`...)
 		if err := w.all(labels.AsList()); err != nil {
 			return err
@@ -147,7 +147,7 @@ func (w *exportWriter) node(v graph.Value) error {
 
 func (w *exportWriter) properties(v graph.Value) error {
 	p, err := w.c.Properties(v)
-	if err != nil || p.Len() == 0 || !w.full {
+	if err != nil || p.Len() == 0 || v.Kind() == graph.KindNode && !w.nodeProperties || v.Kind() == graph.KindRel && !w.relProperties {
 		return err
 	}
 	w.out = append(w.out, `,"properties":`...)

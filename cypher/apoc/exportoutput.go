@@ -4,9 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"cmp"
-	"compress/gzip"
 	"io"
-	"net/url"
 	"path"
 	"slices"
 	"strings"
@@ -26,7 +24,7 @@ type export struct {
 	format string
 	from   *selection
 	began  time.Time
-	gzip   bool
+	z      compression
 
 	w       exportWriter             // holds the text since the last drain
 	part    string                   // of a split export, which that text belongs to
@@ -43,21 +41,22 @@ type exportOutput struct {
 	*bufio.Writer
 	file *exec.ExportFile
 	text bytes.Buffer
-	gzip *gzip.Writer
+	z    io.WriteCloser
 }
 
 func (o *exportOutput) finish() error {
-	if err := o.Flush(); err != nil || o.gzip == nil {
+	if err := o.Flush(); err != nil {
 		return err
 	}
-	return o.gzip.Close()
+	return o.z.Close()
 }
 
 func (c *call) export(format string, choose func(*call) (*selection, error), write func(*export, *selection) error) ([][]graph.Value, error) {
 	config := c.mapping("config")
+	nodeProperties := truth(config, "writeNodeProperties", true)
 	x := &export{
 		c: c, config: config, format: format, began: time.Now(), outputs: map[string]*exportOutput{},
-		w:         exportWriter{jsonWriter: jsonWriter{c: c.Functions()}, full: truth(config, "writeNodeProperties", true)},
+		w:         exportWriter{jsonWriter: jsonWriter{c: c.Functions()}, nodeProperties: nodeProperties, relProperties: truth(config, "writeRelationshipProperties", nodeProperties)},
 		batchSize: number(config, "batchSize", 20_000),
 	}
 	defer func() {
@@ -82,24 +81,20 @@ func (c *call) export(format string, choose func(*call) (*selection, error), wri
 	return x.rows, err
 }
 
-func (x *export) target(file string) error {
+func (x *export) target(file string) (err error) {
 	streams := truth(x.config, "stream", false) || truth(x.config, "streamStatements", false) || x.format == "cypher"
 	if !x.c.MayExport() && (file != "" || !streams) {
 		return failed("Export to files not enabled, please set apoc.export.file.enabled=true in your apoc.conf.\n" +
 			"Otherwise, if you are running in a cloud environment without filesystem access, use the `{stream:true}` " +
 			"config and null as a 'file' parameter to stream the export back to your client.")
 	}
-	if x.file = file; strings.HasPrefix(file, "file:") || strings.Contains(file, "://") {
-		u, err := url.Parse(file)
-		if err != nil || u.Scheme != "file" || u.Host != "" || u.Path+u.Opaque == "" {
-			return illegal("exports go to files in the import folder: give a name, or file:///name")
-		}
-		x.file = u.Path + u.Opaque
+	name, host, isFile := fileName(x.c.ImportDir(), file)
+	if !isFile || host != "" || name == "" && file != "" {
+		return illegal("exports go to files in the import folder: give a name, or file:///name")
 	}
-	compression, err := choiceOption(x.config, "compression", "NONE", "GZIP")
-	x.gzip = compression == "GZIP"
-	_, charsetErr := choiceOption(x.config, "charset", "UTF-8")
-	return cmp.Or(err, charsetErr)
+	x.file = name
+	x.z, err = compressionOf(x.config, uncompressed)
+	return err
 }
 
 // output gives that of the current part: all.csv has its part "nodes" in all.nodes.csv.
@@ -123,12 +118,9 @@ func (x *export) output() (o *exportOutput, err error) {
 		}
 		to = o.file
 	}
-	if x.gzip {
-		o.gzip = gzip.NewWriter(to)
-		to = o.gzip
-	}
-	o.Writer, x.outputs[x.part] = bufio.NewWriterSize(to, 32<<10), o
-	return o, nil
+	o.z, err = x.z.writer(to)
+	o.Writer, x.outputs[x.part] = bufio.NewWriterSize(o.z, 32<<10), o
+	return o, err
 }
 
 func (x *export) print(texts ...string) {
@@ -144,7 +136,7 @@ func (x *export) drain() error {
 		return err
 	}
 	kept, err := o.Write(x.w.out)
-	if x.w.out = x.w.out[:0]; o.file != nil {
+	if x.w.out = x.w.out[:0]; o.file != nil && x.z != lz4Block {
 		kept = 0
 	}
 	return cmp.Or(err, x.c.Keep(int64(kept)))
@@ -162,7 +154,7 @@ func (x *export) result(done bool) error {
 			return err
 		case o.file != nil:
 			continue
-		case x.gzip:
+		case x.z != uncompressed:
 			data[part] = graph.Bytes(o.text.Bytes())
 		default:
 			data[part] = graph.String(o.text.String())

@@ -1,7 +1,6 @@
 package apoc
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -96,36 +95,11 @@ func (c *call) selectRows(statement string) *selection {
 
 // subgraphOf selects each node and relationship in some rows once.
 func (c *call) subgraphOf(s *selection) (*selection, error) {
-	const entityBytes = 96
-	withEnds := truth(c.mapping("config"), "nodesOfRelationships", false)
-	found, seen := map[graph.Kind][]graph.Value{}, map[graph.Value]bool{}
-	var add func(v graph.Value) error
-	add = func(v graph.Value) error {
-		within := v.AsListOrNil()
-		switch kind := v.Kind(); kind {
-		case graph.KindNode, graph.KindRel:
-			if seen[v] {
-				return nil
-			}
-			seen[v], found[kind] = true, append(found[kind], v)
-			if kind == graph.KindRel && withEnds {
-				start, end, _ := c.Functions().Entities.Ends(v.RelID())
-				within = []graph.Value{graph.NodeRef(start), graph.NodeRef(end)}
-			}
-			return cmp.Or(c.Keep(entityBytes), listed(within)(add))
-		case graph.KindPath:
-			within = elements(v.AsPath())
-		case graph.KindMap:
-			for _, key := range v.AsMap().Keys() {
-				within = append(within, option(v.AsMap(), key))
-			}
-		}
-		return listed(within)(add)
-	}
-	if err := s.rows(func([]string) {}, func(row []graph.Value) error { return listed(row)(add) }); err != nil {
+	found := &entitySet{c: c, withEnds: truth(c.mapping("config"), "nodesOfRelationships", false)}
+	if err := s.rows(func([]string) {}, found.addRow); err != nil {
 		return nil, err
 	}
-	return entitiesOf("statement", "List", graph.List(found[graph.KindNode]), graph.List(found[graph.KindRel]))
+	return entitiesOf("statement", "List", graph.List(found.nodes), graph.List(found.rels))
 }
 
 // exported is a node or relationship with its parts.
@@ -139,13 +113,12 @@ type exported struct {
 
 func (x *export) describe(v graph.Value) (e *exported, err error) {
 	e = &exported{ref: v, node: v.Kind() == graph.KindNode}
-	if entities := x.w.c.Entities; e.node {
-		labels, _ := entities.Labels(v.NodeID())
-		e.names = texts(labels)
+	if e.node {
+		e.names = nodeLabels(x.w.c, v)
 		slices.Sort(e.names)
 	} else {
-		start, end, _ := entities.Ends(v.RelID())
-		e.names, e.start, e.end = []string{entities.RelationshipType(v.RelID())}, graph.NodeRef(start), graph.NodeRef(end)
+		e.names = []string{relType(x.w.c, v)}
+		e.start, e.end = relEnds(x.w.c, v)
 	}
 	e.properties, err = x.w.c.Properties(v)
 	return e, err

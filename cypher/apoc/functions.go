@@ -14,7 +14,8 @@ const Version = "5.26.0"
 // Functions gives the functions of the package.
 func Functions() []*fn.Function {
 	return slices.Concat(valueFunctions(), textFunctions(), collFunctions(), mapFunctions(), entityFunctions(), pathFunctions(), uuidFunctions(), convertFunctions(), numberFunctions(), decimalFunctions(), dateFunctions(), hashFunctions(),
-		nodeFunctions(), lookupFunctions(), aggregates())
+		nodeFunctions(), lookupFunctions(), aggregates(), compressionFunctions(), xmlFunctions(), virtualFunctions(),
+		fingerprintFunctions(), statisticsFunctions(), metaFunctions(), describingFunctions(), phoneticFunctions())
 }
 
 // valueFunctions ask for values of any kind.

@@ -1,13 +1,11 @@
 package apoc
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -15,8 +13,6 @@ import (
 	"graticule/cypher/exec"
 	"graticule/cypher/fn"
 	"graticule/graph"
-	"graticule/internal/bom"
-	"graticule/internal/csv"
 	"graticule/internal/csvgraph"
 	"graticule/status"
 )
@@ -72,9 +68,6 @@ func (im *importer) run(format string, read func(*importer) error) ([][]graph.Va
 			im.tx.Rollback()
 		}
 	}()
-	if _, err := choiceOption(im.config, "compression", "NONE", "GZIP"); err != nil {
-		return nil, err
-	}
 	err := read(im)
 	if err == nil {
 		err = im.commit()
@@ -111,44 +104,9 @@ func (im *importer) failure(err error) error {
 	return failed("%v", err)
 }
 
-// open gives the text of a file in the import folder, a URL or a byte array to read.
+// open gives the text of an input to read.
 func (im *importer) open(source graph.Value, read func(io.Reader) error) error {
-	var in io.Reader
-	switch source.Kind() {
-	case graph.KindBytes:
-		in = bytes.NewReader(source.AsBytes())
-	case graph.KindString:
-		address := source.AsString()
-		if !strings.Contains(address, "://") && !strings.HasPrefix(address, "file:/") {
-			address = (&url.URL{Scheme: "file", Path: "/" + strings.TrimPrefix(address, "file:")}).String()
-		}
-		file, err := im.c.Open(address)
-		if err != nil {
-			return err
-		}
-		defer func() { _ = file.Close() }()
-		in = file
-	default:
-		return errors.New("the input must be a file name, a URL or a byte array")
-	}
-	text, err := csv.Decompressed(in)
-	if err != nil {
-		return err
-	}
-	return read(bom.NewReader(&whileRunning{im.c.Context, text}))
-}
-
-// whileRunning is a reader that ends with its statement.
-type whileRunning struct {
-	ctx context.Context
-	in  io.Reader
-}
-
-func (r *whileRunning) Read(b []byte) (int, error) {
-	if err := r.ctx.Err(); err != nil {
-		return 0, err
-	}
-	return r.in.Read(b)
+	return im.c.readInput(source, exec.Request{}, read)
 }
 
 func (im *importer) begin() error {

@@ -64,7 +64,10 @@ func (im *importer) csv() error {
 func (in *csvImport) add(file *graph.Map, r *csvgraph.Record, relationship bool) error {
 	properties := graph.NewMap(len(r.Properties))
 	for _, p := range r.Properties {
-		properties.Put(in.keys[p.Key], p.Value)
+		blank := p.Value.Kind() == graph.KindString && strings.TrimSpace(p.Value.AsString()) == ""
+		if !blank || !truth(in.config, "ignoreBlankString", false) {
+			properties.Put(in.keys[p.Key], p.Value)
+		}
 	}
 	if relationship {
 		var ends []graph.NodeID

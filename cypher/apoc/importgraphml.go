@@ -9,8 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/encoding/htmlindex"
-
 	"graticule/graph"
 )
 
@@ -52,9 +50,6 @@ type graphMLReader struct {
 }
 
 func (im *importer) graphML() error {
-	if !option(im.config, "source", "target").IsNull() {
-		return errors.New("`source` and `target` are not supported: the file must hold the nodes of its edges")
-	}
 	r := &graphMLReader{importer: im, keys: map[[2]string]*graphMLDeclaration{}}
 	if err := im.open(im.c.arg("urlOrBinaryFile"), r.read); err != nil {
 		return err
@@ -73,12 +68,9 @@ func (im *importer) graphML() error {
 func (r *graphMLReader) read(text io.Reader) error {
 	limited := &io.LimitedReader{R: text}
 	d := xml.NewDecoder(limited)
-	d.CharsetReader = func(name string, in io.Reader) (io.Reader, error) {
-		e, err := htmlindex.Get(name)
-		if err != nil || strings.HasPrefix(strings.ToUpper(name), "UTF-16") { // decoded by its byte order mark
-			return in, err
-		}
-		return e.NewDecoder().Reader(in), nil
+	d.CharsetReader = declaredCharset
+	if charset, _ := charsetOf(r.config); charset != nil { // applied already
+		d.CharsetReader = func(_ string, in io.Reader) (io.Reader, error) { return in, nil }
 	}
 	for {
 		limited.N = graphMLElementMax

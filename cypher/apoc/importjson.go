@@ -2,14 +2,11 @@ package apoc
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"slices"
-	"unicode/utf8"
 
-	"graticule/cypher/fn"
 	"graticule/cypher/internal/ddl"
 	"graticule/graph"
 )
@@ -17,34 +14,23 @@ import (
 // json reads what apoc.export.json writes. Only JSON lines are streamed; the other forms are one value.
 func (im *importer) json() error {
 	return im.open(im.c.arg("urlOrBinaryFile"), func(text io.Reader) error {
-		limited := &io.LimitedReader{R: text}
-		for n, values := 1, json.NewDecoder(limited); ; n++ {
-			var raw json.RawMessage
-			limited.N = jsonMax
-			err := values.Decode(&raw)
-			switch {
-			case err != nil && limited.N == 0:
-				err = fmt.Errorf("it is larger than %d MiB; export as JSON_LINES", jsonMax>>20)
-			case errors.Is(err, io.EOF):
-				return nil
-			case err == nil && !utf8.Valid(raw):
-				err = errors.New("the text is not UTF-8")
-			case err == nil:
-				var v graph.Value
-				if v, err = im.parseJSON(string(raw)); err == nil {
-					err = im.jsonEntities(v)
-				}
+		n := 1
+		err := eachJSON(im.c.Functions(), text, func(v graph.Value) error {
+			err := im.jsonEntities(v)
+			if err == nil {
+				n++
 			}
-			if err != nil {
-				return fmt.Errorf("JSON value %d: %w", n, err)
-			}
+			return err
+		})
+		if err != nil {
+			return fmt.Errorf("JSON value %d: %w", n, err)
 		}
+		return nil
 	})
 }
 
 func (im *importer) parseJSON(text string) (graph.Value, error) {
-	const growth = 12 // from "0," to a value
-	if err := fits(im.c.Functions(), growth*int64(len(text))); err != nil {
+	if err := fits(im.c.Functions(), jsonGrowth*int64(len(text))); err != nil {
 		return graph.Null, err
 	}
 	return (&jsonReader{text: text}).value(0)
@@ -121,7 +107,7 @@ func (im *importer) jsonEnd(end *graph.Map) (graph.NodeID, error) {
 }
 
 // jsonProperties gives the properties of a "node" or a "rel", filtered and typed as the options for its names say.
-// An object is a point if it has a crs; otherwise its fields become properties named object.field.
+// The fields of an object become properties named object.field, unless it is a point.
 func (im *importer) jsonProperties(entity *graph.Map, of string, names []string) (*graph.Map, error) {
 	filters, mappings := mapOption(im.config, of+"PropFilter"), mapOption(im.config, of+"PropertyMappings")
 	dropped := texts(option(filters, "_all"))
@@ -135,7 +121,7 @@ func (im *importer) jsonProperties(entity *graph.Map, of string, names []string)
 			key, v := m.At(i)
 			key = prefix + key
 			kind := ""
-			if l := fn.ListOf(v); len(l) > 0 && l[0].Kind() == graph.KindMap && !option(l[0].AsMap(), "crs").IsNull() {
+			if holdsPoints(v) {
 				kind = "point"
 			}
 			for _, name := range names {
@@ -158,4 +144,15 @@ func (im *importer) jsonProperties(entity *graph.Map, of string, names []string)
 		return nil
 	}
 	return out, add("", mapOption(entity, "properties"))
+}
+
+// holdsPoints recognises an object only in the exact form in which exports write a point, which has the third
+// coordinate even if that is null. A list of objects cannot be stored as anything but points.
+func holdsPoints(v graph.Value) bool {
+	if l := v.AsListOrNil(); len(l) > 0 {
+		return !option(mapOr(l[0]), "crs").IsNull()
+	}
+	keys := slices.Sorted(slices.Values(mapOr(v).Keys()))
+	return slices.Equal(keys, []string{"crs", "x", "y", "z"}) ||
+		slices.Equal(keys, []string{"crs", "height", "latitude", "longitude"})
 }

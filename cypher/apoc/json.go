@@ -9,83 +9,75 @@ import (
 	"graticule/graph"
 )
 
-// jsonMax bounds the document that apoc.load.json reads.
-const jsonMax = 64 << 20
-
-// loading are apoc.load.*.
+// loading are apoc.load.json*.
 func loading() []*exec.Procedure {
+	const rest = "path =  :: STRING, config = {} :: MAP) :: "
 	return []*exec.Procedure{
-		procedure("READ", "apoc.load.json(urlOrKeyOrBinary :: ANY, path =  :: STRING, config = {} :: MAP) :: (value :: MAP)", "Reads JSON from a file or an address: a row for each element of a list, one row for anything else.",
-			func(c *call) ([][]graph.Value, error) {
-				values, err := c.loadJSON()
-				if err != nil {
-					return nil, err
-				}
-				rows := make([][]graph.Value, len(values))
-				for i, v := range values {
-					if v.Kind() != graph.KindMap && !v.IsNull() {
-						v = graph.MapOf(params("result", v))
-					}
-					rows[i] = []graph.Value{v}
-				}
-				return rows, nil
-			}),
-		procedure("READ", "apoc.load.jsonArray(url :: ANY, path =  :: STRING, config = {} :: MAP) :: (value :: ANY)", "Reads a list in JSON from a file or an address, a row for each element.",
-			func(c *call) ([][]graph.Value, error) {
-				values, err := c.loadJSON()
-				if err != nil {
-					return nil, err
-				}
-				return [][]graph.Value{{graph.List(values)}}, nil
-			}),
+		streaming("READ", "apoc.load.json(urlOrKeyOrBinary :: ANY, "+rest+"(value :: MAP)",
+			"Reads JSON from a file or an address: a row for each object, also of a list of objects.", loadJSONMaps),
+		streaming("DEFAULT", "apoc.load.jsonParams(urlOrKeyOrBinary :: ANY, headers :: MAP, payload :: STRING, "+rest+"(value :: MAP)",
+			"Is apoc.load.json with the headers, method and body of the HTTP request.", loadJSONMaps),
+		streaming("READ", "apoc.load.jsonArray(url :: ANY, "+rest+"(value :: ANY)",
+			"Reads JSON from a file or an address: a row for each object of a list, one row for anything else.",
+			func(c *call, emit func(graph.Value) error) error { return c.loadJSON(c.arg("url"), emit, emit) }),
 	}
 }
 
-// loadJSON gives the values of a document at a path.
-func (c *call) loadJSON() ([]graph.Value, error) {
-	address := c.text("urlOrKeyOrBinary")
-	if address == "" {
-		address = c.text("url")
+func loadJSONMaps(c *call, emit func(graph.Value) error) error {
+	element := func(v graph.Value) error {
+		if v.Kind() != graph.KindMap && !v.IsNull() {
+			return &failure{"java.lang.ClassCastException", "a list of objects holds a " + metaType(v) + "; use apoc.load.jsonArray"}
+		}
+		return emit(v)
 	}
-	var in io.Reader
-	if t := strings.TrimSpace(address); strings.HasPrefix(t, "{") || strings.HasPrefix(t, "[") {
-		in = strings.NewReader(t)
+	return c.loadJSON(c.arg("urlOrKeyOrBinary"), element, func(v graph.Value) error {
+		switch v.Kind() {
+		case graph.KindMap:
+			return emit(v)
+		case graph.KindList:
+			return emit(graph.MapOf(params("result", v)))
+		}
+		return emit(graph.MapOf(nil))
+	})
+}
+
+// loadJSON takes what lies at the path in each value of the input. A list that begins with an object goes to element,
+// piece by piece; an empty list is dropped; anything else goes to other.
+func (c *call) loadJSON(source graph.Value, element, other func(graph.Value) error) error {
+	config := c.mapping("config")
+	var pathOptions []string
+	if v := option(config, "pathOptions"); !v.IsNull() {
+		pathOptions = append([]string{}, texts(v)...)
+	}
+	var stopped error // not by the input
+	read := func(in io.Reader) error {
+		return eachJSON(c.Functions(), in, func(v graph.Value) error {
+			if path := c.text("path"); strings.TrimSpace(path) != "" {
+				if v, stopped = jsonPath(v, path, pathOptions); stopped != nil {
+					return stopped
+				}
+			}
+			if l := v.AsListOrNil(); v.Kind() == graph.KindList && (len(l) == 0 || l[0].Kind() == graph.KindMap) {
+				stopped = listed(l)(element)
+			} else {
+				stopped = other(v)
+			}
+			return stopped
+		})
+	}
+	var err error
+	if text := strings.TrimSpace(textOr(source, "")); strings.HasPrefix(text, "{") || strings.HasPrefix(text, "[") {
+		err = read(strings.NewReader(text))
 	} else {
-		if !strings.Contains(address, "://") && !strings.HasPrefix(address, "file:") {
-			address = "file:///" + address
-		}
-		file, err := c.Open(address)
-		if err != nil {
-			return nil, err
-		}
-		defer file.Close()
-		in = file
+		err = c.readInput(source, requestOf(c.mapping("headers"), c.arg("payload")), read)
 	}
-	text, err := io.ReadAll(io.LimitReader(in, jsonMax+1))
-	if err != nil {
-		return nil, failed("Can't read the url or json: %v", err)
+	if stopped != nil {
+		return stopped
 	}
-	if len(text) > jsonMax {
-		return nil, failed("the document is larger than %d bytes", jsonMax)
+	if err = inputFailure(err); unreadable(err) && !truth(config, "failOnError", true) {
+		return nil
 	}
-	var out []graph.Value
-	for in := (jsonReader{text: string(text)}); ; {
-		if in.space(); in.at == len(in.text) {
-			return out, nil
-		}
-		v, err := in.value(0)
-		if err != nil {
-			return nil, failed("Can't read the url or json: %v", err)
-		}
-		if v, err = jsonPath(v, c.text("path"), nil); err != nil {
-			return nil, err
-		}
-		if v.Kind() == graph.KindList {
-			out = append(out, v.AsList()...)
-		} else {
-			out = append(out, v)
-		}
-	}
+	return err
 }
 
 // textOf gives a value as text.

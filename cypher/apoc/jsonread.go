@@ -19,11 +19,13 @@ const jsonDepth = 1000
 type jsonReader struct {
 	text string
 	at   int
+
+	linesBefore int // of the input that the text is a part of
 }
 
 func (r *jsonReader) failure(class, format string, args ...any) error {
 	before := r.text[:min(r.at, len(r.text))]
-	line := strings.Count(before, "\n") + 1
+	line := r.linesBefore + strings.Count(before, "\n") + 1
 	column := utf8.RuneCountInString(before[strings.LastIndexByte(before, '\n')+1:]) + 1
 	return &failure{"com.fasterxml.jackson.core." + class, fmt.Sprintf(format, args...) + fmt.Sprintf(" (line %d, column %d)", line, column)}
 }
@@ -48,7 +50,7 @@ func (r *jsonReader) space() {
 		case strings.IndexByte(" \t\r\n", rest[0]) >= 0:
 			r.at++
 		case strings.HasPrefix(rest, "//"):
-			if end = strings.IndexByte(rest, '\n'); end < 0 {
+			if end = strings.IndexAny(rest, "\r\n"); end < 0 {
 				end = len(rest)
 			}
 			r.at += end

@@ -129,13 +129,13 @@ func (w *jsonWriter) entity(v graph.Value) (*graph.Map, error) {
 	}
 	var m *graph.Map
 	if v.Kind() == graph.KindNode {
-		m = params("id", graph.String(strconv.FormatUint(uint64(v.NodeID()), 10)), "type", graph.String("node"))
-		if labels, _ := w.c.Entities.Labels(v.NodeID()); len(labels.AsListOrNil()) > 0 {
+		m = params("id", graph.String(idText(v)), "type", graph.String("node"))
+		if labels := graph.Strings(nodeLabels(w.c, v)); len(labels.AsListOrNil()) > 0 {
 			m.Put("labels", labels)
 		}
 	} else {
-		start, end, _ := w.c.Entities.Ends(v.RelID())
-		m = params("id", graph.String(strconv.FormatUint(uint64(v.RelID()), 10)), "type", graph.String("relationship"), "label", graph.String(w.c.Entities.RelationshipType(v.RelID())), "start", graph.NodeRef(start), "end", graph.NodeRef(end))
+		start, end := relEnds(w.c, v)
+		m = params("id", graph.String(idText(v)), "type", graph.String("relationship"), "label", graph.String(relType(w.c, v)), "start", start, "end", end)
 	}
 	if properties.Len() > 0 {
 		m.Put("properties", graph.MapOf(properties))

@@ -14,11 +14,13 @@ import (
 // defaultSample is how many entities of a label or type are looked at.
 const defaultSample = 1000
 
+const metaDataColumns = "(label :: STRING, property :: STRING, count :: INTEGER, unique :: BOOLEAN, index :: BOOLEAN, existence :: BOOLEAN, type :: STRING, array :: BOOLEAN, sample :: LIST<ANY>, left :: INTEGER, right :: INTEGER, other :: LIST<STRING>, otherLabels :: LIST<STRING>, elementType :: STRING)"
+
 // meta are apoc.meta.*.
 func meta() []*exec.Procedure {
 	const typeColumns = "propertyName :: STRING, propertyTypes :: LIST<STRING>, mandatory :: BOOLEAN, propertyObservations :: INTEGER, totalObservations :: INTEGER)"
 	return []*exec.Procedure{
-		procedure("DEFAULT", "apoc.meta.data(config = {} :: MAP) :: (label :: STRING, property :: STRING, count :: INTEGER, unique :: BOOLEAN, index :: BOOLEAN, existence :: BOOLEAN, type :: STRING, array :: BOOLEAN, sample :: LIST<ANY>, left :: INTEGER, right :: INTEGER, other :: LIST<STRING>, otherLabels :: LIST<STRING>, elementType :: STRING)",
+		procedure("DEFAULT", "apoc.meta.data(config = {} :: MAP) :: "+metaDataColumns,
 			"Lists the properties of each label and type, and how labels are linked.", metaData),
 		procedure("DEFAULT", "apoc.meta.schema(config = {} :: MAP) :: (value :: MAP)", "Describes labels, types, their properties and how they are linked, in one map.", metaSchema),
 		procedure("DEFAULT", "apoc.meta.graph(config = {} :: MAP) :: (nodes :: LIST<NODE>, relationships :: LIST<RELATIONSHIP>)", "Draws the schema: a node for each label, a relationship for each way they are linked.",
@@ -93,6 +95,10 @@ func metaType(v graph.Value) string {
 		return "DATE_TIME"
 	case graph.KindDuration:
 		return "DURATION"
+	case graph.KindVector:
+		return "VECTOR"
+	case graph.KindUUID:
+		return "UUID"
 	}
 	return "ANY"
 }
@@ -196,7 +202,10 @@ func metaData(c *call) ([][]graph.Value, error) {
 	if err != nil {
 		return nil, err
 	}
-	var out [][]graph.Value
+	return c.metaRows(all), nil
+}
+
+func (c *call) metaRows(all []*thing) (out [][]graph.Value) {
 	leaving := func(label, property string, e *ends, relationship bool) {
 		out = append(out, []graph.Value{graph.String(label), graph.String(property), graph.Int(e.nodes), graph.False, graph.False, graph.False, graph.String("RELATIONSHIP"), graph.Bool(e.many),
 			graph.Null, graph.Int(e.left / e.nodes), graph.Int(e.right / e.nodes), graph.Strings(e.labels), graph.List(nil), elementType(relationship)})
@@ -217,7 +226,7 @@ func metaData(c *call) ([][]graph.Value, error) {
 				graph.Null, graph.Int(0), graph.Int(0), graph.List(nil), graph.List(nil), elementType(t.relationship)})
 		}
 	}
-	return out, nil
+	return out
 }
 
 func metaSchema(c *call) ([][]graph.Value, error) {
@@ -246,7 +255,11 @@ func metaSchema(c *call) ([][]graph.Value, error) {
 			entry.Put("labels", graph.List(nil))
 			entry.Put("relationships", graph.MapOf(relationshipsOf(t, all, properties)))
 		}
-		out.Put(t.name, graph.MapOf(entry))
+		if id, isLabel := c.Graph.Label(t.name); t.relationship && isLabel && c.Graph.NodeCount(id) > 0 {
+			out.Put(t.name+" (RELATIONSHIP)", graph.MapOf(entry))
+		} else {
+			out.Put(t.name, graph.MapOf(entry))
+		}
 	}
 	return [][]graph.Value{{graph.MapOf(out)}}, nil
 }
@@ -281,7 +294,13 @@ func relationshipsOf(t *thing, all []*thing, properties map[string]graph.Value) 
 
 // wanted makes a filter of names from the entries of a config.
 func wanted(config *graph.Map, include, exclude []string) func(name string) bool {
-	only, not := texts(option(config, include...)), texts(option(config, exclude...))
+	first := func(options []string) (names []string) {
+		for i := 0; len(names) == 0 && i < len(options); i++ {
+			names = texts(option(config, options[i]))
+		}
+		return names
+	}
+	only, not := first(include), first(exclude)
 	return func(name string) bool {
 		return (len(only) == 0 || slices.Contains(only, name)) && !slices.Contains(not, name)
 	}
@@ -301,13 +320,17 @@ func (c *call) links() (links, error) {
 	}
 	out := links{}
 	for _, row := range rows.Values {
-		for _, from := range append(texts(row[1]), "") {
-			for _, to := range append(texts(row[2]), "") {
-				out[link{from, row[0].AsString(), to}] += row[3].AsInt()
-			}
-		}
+		out.add(texts(row[1]), row[0].AsString(), texts(row[2]), row[3].AsInt())
 	}
 	return out, nil
+}
+
+func (n links) add(starts []string, typ string, ends []string, count int64) {
+	for _, from := range append(starts, "") {
+		for _, to := range append(ends, "") {
+			n[link{from, typ, to}] += count
+		}
+	}
 }
 
 // used gives the wanted labels that nodes have, by name.
@@ -329,29 +352,12 @@ func (c *call) labelCount(name string) graph.Value {
 // label; none of them is in the graph, so their ids are negative.
 func (c *call) metaGraph(config *graph.Map) ([][]graph.Value, error) {
 	names := c.used(wanted(config, []string{"labels", "includeLabels"}, []string{"excludes", "excludeLabels"}))
-	typ := wanted(config, []string{"rels", "includeRels"}, nil)
+	typ := wanted(config, []string{"rels", "includeRels"}, []string{"excludeRels"})
 	n, err := c.links()
 	if err != nil {
 		return nil, err
 	}
-	var nodes, rels []graph.Value
-	ids := map[string]graph.NodeID{}
-	for i, name := range names {
-		ids[name] = graph.NodeID(-uint64(i + 1))
-		nodes = append(nodes, graph.NodeOf(&graph.Node{ID: ids[name], Labels: []string{name}, Properties: params("name", graph.String(name), "count", c.labelCount(name))}))
-	}
-	for _, t := range c.Graph.TypeNames() {
-		for _, from := range names {
-			for _, to := range names {
-				if n[link{from, t, to}] == 0 || !typ(t) {
-					continue
-				}
-				rels = append(rels, graph.RelOf(&graph.Relationship{ID: graph.RelID(-uint64(len(names) + len(rels) + 1)), Start: ids[from], End: ids[to], Type: t,
-					Properties: params("type", graph.String(t), "out", graph.Int(n[link{from, t, ""}]), "in", graph.Int(n[link{"", t, to}]), "count", graph.Int(n[link{"", t, ""}]))}))
-			}
-		}
-	}
-	return [][]graph.Value{{graph.List(nodes), graph.List(rels)}}, nil
+	return drawSchema(names, c.labelCount, c.Graph.TypeNames(), n, func(l link) bool { return n[l] > 0 && typ(l.typ) }), nil
 }
 
 func metaStats(c *call) ([][]graph.Value, error) {
@@ -400,7 +406,7 @@ type observed struct {
 // of nodes, so one with two labels counts twice.
 func (c *call) observe(text string, relationship bool, columns func(row []graph.Value) (owner string, shown []graph.Value)) ([][]graph.Value, error) {
 	config := c.mapping("config")
-	label, typ := wanted(config, []string{"includeLabels", "labels"}, []string{"excludeLabels"}), wanted(config, []string{"includeRels", "rels"}, []string{"excludeRels"})
+	label, typ := wanted(config, []string{"labels", "includeLabels"}, []string{"excludes", "excludeLabels"}), wanted(config, []string{"rels", "includeRels"}, []string{"excludeRels"})
 	var all []*observed
 	kinds := map[string]*observed{}
 	for _, name := range c.Graph.LabelNames() {
@@ -413,7 +419,7 @@ func (c *call) observe(text string, relationship bool, columns func(row []graph.
 		}
 		for _, row := range rows.Values {
 			owner, shown := columns(row)
-			if relationship && !typ(owner) {
+			if relationship && !typ(owner) || !relationship && len(row[2].AsList()) > 0 && !slices.ContainsFunc(texts(row[2]), typ) {
 				continue
 			}
 			key := fn.Literal(graph.List(shown))
@@ -452,20 +458,35 @@ func (c *call) observe(text string, relationship bool, columns func(row []graph.
 	return out, nil
 }
 
+var vectorClasses = map[string]string{
+	"INTEGER8": "Int8", "INTEGER16": "Int16", "INTEGER32": "Int32", "INTEGER": "Int64", "FLOAT32": "Float32", "FLOAT": "Float64",
+}
+
 // javaType gives the name of a type as schema procedures of Neo4j 5 have it.
 func javaType(v graph.Value) string {
 	name := map[string]string{"INTEGER": "Long", "FLOAT": "Double", "STRING": "String", "BOOLEAN": "Boolean", "DATE": "Date", "TIME": "Time", "LOCAL_TIME": "LocalTime", "LOCAL_DATE_TIME": "LocalDateTime", "DATE_TIME": "DateTime", "DURATION": "Duration", "POINT": "Point"}
-	if v.Kind() == graph.KindList {
+	switch v.Kind() {
+	case graph.KindList:
 		if len(v.AsList()) == 0 {
 			return "StringArray"
 		}
-		return name[metaType(v.AsList()[0])] + "Array"
+		return javaType(v.AsList()[0]) + "Array"
+	case graph.KindBytes:
+		return "ByteArray"
+	case graph.KindVector:
+		return vectorClasses[v.Coordinate().TypeName()] + "Vector"
+	case graph.KindUUID:
+		return "UUID"
 	}
 	return name[metaType(v)]
 }
 
 func nodeTypes(c *call) ([][]graph.Value, error) {
-	return c.observe("RETURN properties(n), labels(n)", false, func(row []graph.Value) (string, []graph.Value) {
+	types := "[]" // by which a node is left out when it has relationships, but none that is wanted
+	if !option(c.mapping("config"), "rels", "includeRels", "excludeRels").IsNull() {
+		types = "COLLECT { MATCH (n)-[r]-() RETURN DISTINCT type(r) }"
+	}
+	return c.observe("RETURN properties(n), labels(n), "+types, false, func(row []graph.Value) (string, []graph.Value) {
 		names := texts(row[1])
 		slices.Sort(names)
 		return names[0], []graph.Value{graph.String(labels(names)), graph.Strings(names)}

@@ -144,9 +144,12 @@ func (c *call) newExpansion(config *graph.Map, tree string) (*expansion, error) 
 		x.ahead = 1
 	}
 	x.readFilters(config)
-	x.endNodes, x.stopNodes = nodeSet(option(config, "endNodes")), nodeSet(option(config, "terminatorNodes"))
-	x.onlyNodes, x.skip = nodeSet(option(config, "allowlistNodes", "whitelistNodes")), nodeSet(option(config, "denylistNodes", "blacklistNodes"))
-	return x, nil
+	var errs [4]error
+	x.endNodes, errs[0] = c.nodeSet(config, "endNodes")
+	x.stopNodes, errs[1] = c.nodeSet(config, "terminatorNodes")
+	x.onlyNodes, errs[2] = c.nodeSet(config, "allowlistNodes", "whitelistNodes")
+	x.skip, errs[3] = c.nodeSet(config, "denylistNodes", "blacklistNodes")
+	return x, cmp.Or(errs[:]...)
 }
 
 // readFilters takes the steps from sequence, which has labels and relationships by
@@ -172,20 +175,21 @@ func (x *expansion) readFilters(config *graph.Map) {
 	}
 }
 
-func nodeSet(v graph.Value) map[graph.NodeID]bool {
-	if v.Kind() == graph.KindNode {
-		v = graph.List([]graph.Value{v})
-	}
-	var out map[graph.NodeID]bool
-	for _, n := range v.AsListOrNil() {
-		if n.Kind() == graph.KindNode {
-			if out == nil {
-				out = map[graph.NodeID]bool{}
-			}
+// nodeSet reads the first of some options that lists nodes, their ids or their element ids; nil when none does.
+func (c *call) nodeSet(config *graph.Map, names ...string) (map[graph.NodeID]bool, error) {
+	for _, name := range names {
+		given := slices.DeleteFunc(slices.Clone(listOf(option(config, name)).AsList()), graph.Value.IsNull)
+		if len(given) == 0 {
+			continue
+		}
+		nodes, err := c.entities(graph.List(given), graph.KindNode)
+		out := make(map[graph.NodeID]bool, len(nodes))
+		for _, n := range nodes {
 			out[n.NodeID()] = true
 		}
+		return out, err
 	}
-	return out
+	return nil, nil
 }
 
 // parseHops reads "A>|<B|C|>|<".

@@ -92,10 +92,14 @@ func (c *call) iterate(source, action string, config *graph.Map) ([]graph.Value,
 	if size < 1 {
 		return nil, illegal("batchSize parameter must be > 0")
 	}
-	mode := texts0(option(config, "batchMode"), "BATCH")
+	if number(config, "concurrency", 1) < 1 {
+		return nil, illegal("concurrency parameter must be > 0")
+	}
+	mode := "BATCH"
 	if !truth(config, "iterateList", true) {
 		mode = "SINGLE"
 	}
+	mode = textOption(config, "batchMode", mode)
 	began := time.Now()
 	b := &batches{call: c, action: action, given: mapOr(option(config, "params"))}
 	rows, err := c.Look(source, b.given)

@@ -141,17 +141,12 @@ func labels(names []string) string {
 // "apoc.x(a :: STRING, b = {} :: MAP) :: (value :: ANY)".
 func procedure(mode, signature, description string, body func(c *call) ([][]graph.Value, error)) *exec.Procedure {
 	p := exec.Declare(mode, signature, description, nil)
-	inputs, _ := p.Parameters()
-	p.Call = func(pc *exec.ProcedureContext, args []graph.Value) ([][]graph.Value, error) {
-		c := &call{ProcedureContext: pc, args: make(map[string]graph.Value, len(inputs))}
-		for i, in := range inputs {
-			if i < len(args) {
-				c.args[in.Name] = args[i]
-			} else {
-				c.args[in.Name] = literal(in.Default, in.Type)
-			}
-		}
-		rows, err := body(c)
+	bind := binder(p)
+	p.Call = func(pc *exec.ProcedureContext, args []graph.Value) (rows [][]graph.Value, err error) {
+		err = bind(pc, args, func(c *call) (err error) {
+			rows, err = body(c)
+			return err
+		})
 		return rows, caused(err)
 	}
 	return p
@@ -176,7 +171,9 @@ func statement(build func(c *call) (string, *graph.Map, error)) func(c *call) ([
 func Procedures() []*exec.Procedure {
 	var out []*exec.Procedure
 	for _, group := range [][]*exec.Procedure{creating(), merging(), running(), periodic(), paths(), refactoring(), meta(), schema(), loading(),
-		exporting(), importing(), neighbouring(), cheapest(), connected(), changing(), cloning(), trees(), locking()} {
+		exporting(), importing(), neighbouring(), cheapest(), connected(), changing(), cloning(), trees(), locking(),
+		xmlProcedures(), virtualProcedures(), graphProcedures(), groupingProcedures(), statisticsProcedures(), collProcedures(),
+		searchProcedures(), restructuring(), metaOfProcedures(), phoneticProcedures(), serverProcedures()} {
 		out = append(out, group...)
 	}
 	return out

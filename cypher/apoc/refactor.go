@@ -224,6 +224,10 @@ func newRules(config *graph.Map) (propertyRules, error) {
 	for _, exact := range []bool{true, false} {
 		for i := range m.Len() {
 			name, rule := m.At(i)
+			if name == ".*" { // goes last, wherever it stands
+				out.otherwise = texts0(rule, "")
+				continue
+			}
 			if (regexp.QuoteMeta(name) == name) != exact {
 				continue
 			}

@@ -97,7 +97,7 @@ func (c *call) rowsOf(text string) ([][]graph.Value, error) {
 }
 
 func runMany(c *call) (out [][]graph.Value, err error) {
-	for text := range strings.SplitSeq(c.text("statement"), ";\n") {
+	for text := range strings.SplitSeq(strings.ReplaceAll(c.text("statement"), ";\r\n", ";\n"), ";\n") {
 		text = strings.TrimSuffix(strings.TrimSpace(text), ";")
 		if text == "" {
 			continue

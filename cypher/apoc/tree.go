@@ -16,13 +16,15 @@ func trees() []*exec.Procedure {
 	return []*exec.Procedure{
 		procedure("DEFAULT", "apoc.convert.toTree(paths :: LIST<PATH>, lowerCaseRels = true :: BOOLEAN, config = {} :: MAP) :: (value :: MAP)",
 			"Gives paths as a map for each node where they begin, with what follows by the types of relationships.", toTree),
+		typed(procedure("DEFAULT", "apoc.paths.toJsonTree(paths :: LIST<PATH>, lowerCaseRels = true :: BOOLEAN, config = {} :: MAP) :: (value :: MAP)",
+			"Gives paths as trees of maps that follow the direction of their relationships.", jsonTree), "lowerCaseRels"),
 	}
 }
 
 // branch is a node of a tree with the relationship that leads there.
 type branch struct {
-	node graph.NodeID
-	rel  graph.RelID
+	node graph.Value
+	rel  graph.Value
 	next map[string][]*branch // by type
 }
 
@@ -30,9 +32,9 @@ type branch struct {
 const branchBytes = 1024
 
 // grow gives the branch behind a relationship, a new one when there is none yet.
-func (b *branch) grow(typ string, rel graph.RelID, node graph.NodeID) (next *branch, isNew bool) {
+func (b *branch) grow(typ string, rel, node graph.Value) (next *branch, isNew bool) {
 	for _, n := range b.next[typ] {
-		if n.rel == rel && n.node == node {
+		if n.rel.RelID() == rel.RelID() && n.node.NodeID() == node.NodeID() {
 			return n, false
 		}
 	}
@@ -60,27 +62,31 @@ func toTree(c *call) ([][]graph.Value, error) {
 	}
 	var roots []*branch
 	for _, p := range paths {
-		start := p.Nodes[0].NodeID()
-		i := slices.IndexFunc(roots, func(b *branch) bool { return b.node == start })
+		start := p.Nodes[0]
+		i := slices.IndexFunc(roots, func(b *branch) bool { return b.node.NodeID() == start.NodeID() })
 		if i < 0 {
 			i = len(roots)
 			roots = append(roots, &branch{node: start, next: map[string][]*branch{}})
 		}
 		at := roots[i]
 		for j, r := range p.Rels {
-			typ := f.Entities.RelationshipType(r.RelID())
+			typ := relType(f, r)
 			if c.arg("lowerCaseRels").IsTrue() {
 				typ = strings.ToLower(typ)
 			}
 			var isNew bool
-			if at, isNew = at.grow(typ, r.RelID(), p.Nodes[j+1].NodeID()); isNew {
+			if at, isNew = at.grow(typ, r, p.Nodes[j+1]); isNew {
 				if err := c.Keep(branchBytes); err != nil {
 					return nil, err
 				}
 			}
 		}
 	}
-	t := &treeWriter{f: f}
+	return c.writeTrees(roots)
+}
+
+func (c *call) writeTrees(roots []*branch) ([][]graph.Value, error) {
+	config, t := c.mapping("config"), &treeWriter{f: c.Functions()}
 	if m := option(config, "nodes"); m.Kind() == graph.KindMap {
 		t.nodes = m.AsMap()
 	}
@@ -121,13 +127,13 @@ func (t *treeWriter) write(b *branch, name string) (*graph.Map, error) {
 		}
 		return nil
 	}
-	labels, _ := t.f.Entities.Labels(b.node)
-	out.Put("_type", graph.String(strings.Join(texts(labels), ":")))
-	if err := add(graph.NodeRef(b.node), int64(b.node), "", texts(labels), t.nodes); err != nil {
+	labels := nodeLabels(t.f, b.node)
+	out.Put("_type", graph.String(strings.Join(labels, ":")))
+	if err := add(b.node, int64(b.node.NodeID()), "", labels, t.nodes); err != nil {
 		return nil, err
 	}
 	if name != "" {
-		if err := add(graph.RelRef(b.rel), int64(b.rel), name+".", []string{t.f.Entities.RelationshipType(b.rel)}, t.rels); err != nil {
+		if err := add(b.rel, int64(b.rel.RelID()), name+".", []string{name, relType(t.f, b.rel)}, t.rels); err != nil {
 			return nil, err
 		}
 	}
