@@ -21,6 +21,7 @@ import (
 	"graticule/bolt"
 	"graticule/catalog"
 	"graticule/cypher"
+	"graticule/cypher/apoc"
 	"graticule/node/internal/admin"
 	"graticule/node/internal/auth"
 	"graticule/node/internal/clusterkey"
@@ -28,6 +29,7 @@ import (
 	"graticule/node/internal/controller"
 	"graticule/node/internal/diagnostics"
 	"graticule/node/internal/httpapi"
+	"graticule/node/internal/jobs"
 	"graticule/node/internal/local"
 	"graticule/node/internal/observe"
 	"graticule/node/internal/peer"
@@ -56,6 +58,7 @@ type Node struct {
 	controller controller.Controller
 	admin      admin.Service
 	sessions   session.Manager
+	jobs       *jobs.Scheduler
 	http       httpapi.Server
 
 	cfg      Config                 // as it was at the start
@@ -100,7 +103,8 @@ func New(cfg Config) (*Node, error) {
 	n.local.Metrics = observe.NewMetrics()
 	n.sessions.Analytics = n.newAnalytics()
 	analytics := n.sessions.Analytics.Service
-	n.sessions.Engine = cypher.New(n.sessions.Procedures(n.serverProcedures(), n.admin.Procedures(), n.admin.PlacementProcedures(), n.admin.PinningProcedures(), analytics.Procedures()))
+	n.jobs = n.newJobs()
+	n.sessions.Engine = cypher.New(n.sessions.Procedures(apoc.JobProcedures(n.jobs), n.serverProcedures(), n.admin.Procedures(), n.admin.PlacementProcedures(), n.admin.PinningProcedures(), analytics.Procedures()))
 	n.sessions.Engine.AddFunctions(analytics.Functions())
 	n.sessions.Engine.Log = n.local.Log
 	n.http.Query = queryapi.New(n.sessions.Backend())
@@ -144,6 +148,7 @@ func (n *Node) Run(ctx context.Context) error {
 		{"settle the cluster keys", func() (func(), error) { return nil, n.settleKeys(gctx) }},                    // asks the cluster it has joined
 		{"hold the copies placed here", func() (func(), error) { return n.replicas.Open(gctx, group, work) }},     // needs the catalog
 		{"maintain projected graphs", func() (func(), error) { return n.startAnalytics(group, work) }},            // by the catalog
+		{"run background jobs", func() (func(), error) { return n.jobs.Close, nil }},                              // they end before the replicas close
 		{"pace the garbage collector", n.openPace},                                                                // for the traffic to come
 		{"listen for Bolt", func() (func(), error) { return n.openBolt(group) }},                                  // last: clients come when all is there
 	} {

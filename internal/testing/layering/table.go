@@ -79,6 +79,7 @@ var places = []place{
 	{"node/internal/replica", 6, 70},
 	{"node/internal/gds", 6, 0},
 	{"node/internal/gdshost", 6, 75},
+	{"node/internal/jobs", 6, 60},
 	{"node/internal/controller", 6, 80},
 	{"node/internal/admin", 6, 90},
 	{"node/internal/activity", 6, 55},
@@ -142,6 +143,7 @@ var owners = map[string][]string{
 	"github.com/spf13/cobra":           {"cmd"},
 	"github.com/neo4j/neo4j-go-driver": {"cmd", "e2e", "internal/testing/difftest", "internal/testing/cases"}, // programs that are clients
 	"github.com/dlclark/regexp2":       {"cypher/fn"},                                                         // the expressions of Java
+	"github.com/antchfx/xpath":         {"cypher/apoc"},
 	"github.com/cucumber":              {"internal/testing/tck"},
 }
 
