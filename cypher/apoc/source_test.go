@@ -105,7 +105,7 @@ func TestMemoryLimit(t *testing.T) {
 		"CALL apoc.import.xml('words.xml')", "RETURN size(apoc.util.decompress($bytes))", "CALL apoc.graph.fromDB('g', {})",
 		"CALL apoc.nodes.group(['N'], ['i'])", "RETURN apoc.hashing.fingerprintGraph()",
 		"CALL apoc.search.nodeAllReduced({N: 'i'}, '>', 0)", "CALL apoc.cypher.runTimeboxed('MATCH (n) RETURN n', {}, 60000)",
-		"RETURN apoc.map.updateTree({k: 1}, 'k', [[1, {a: {k: 1}, b: {k: 1}, c: range(1, 2000)}]])",
+		"RETURN apoc.map.updateTree({k: 1}, 'k', [[1, {a: range(1, 2000), b: {k: 1}}]])",
 	} {
 		d.expect([][2]string{{statement, "error…Memory"}})
 	}
