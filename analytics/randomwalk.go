@@ -3,7 +3,6 @@ package analytics
 import (
 	"slices"
 	"sort"
-	"sync/atomic"
 )
 
 // WalkConfig configures random walks (Grover and Leskovec, 2016).
@@ -21,6 +20,7 @@ type Walker struct {
 	g          *Graph
 	cumulative []float64  // of the weights of each node
 	bias       [3]float64 // of a step back, aside and away; the largest is 1
+	leastBias  float64
 }
 
 // NewWalker prepares walks in a graph whose weights are finite and not negative.
@@ -28,6 +28,7 @@ func NewWalker(j *Job, g *Graph, cfg WalkConfig) *Walker {
 	w := &Walker{cfg: cfg, g: g}
 	most := max(1/cfg.Return, 1, 1/cfg.InOut)
 	w.bias = [3]float64{1 / cfg.Return / most, 1 / most, 1 / cfg.InOut / most}
+	w.leastBias = slices.Min(w.bias[:])
 	unsorted := func(u int) bool { return !slices.IsSorted(g.Neighbours(Node(u))) }
 	if cfg.InOut != 1 && Matching(j, g.Nodes(), unsorted) != nil {
 		w.g = g.transpose(j).transpose(j)
@@ -54,7 +55,7 @@ func (w *Walker) Count() int { return len(w.cfg.Sources) * w.cfg.PerNode }
 func (w *Walker) Walk(number int, buffer []Node) []Node {
 	r := newRandom(w.cfg.Seed, uint64(number))
 	before, u := None, w.cfg.Sources[number/w.cfg.PerNode]
-	walk, unbiased := append(buffer[:0], u), w.bias == [3]float64{1, 1, 1}
+	walk, unbiased := append(buffer[:0], u), w.leastBias == 1
 	for len(walk) < w.cfg.Length {
 		v := w.step(u, &r)
 		if v == None {
@@ -86,18 +87,26 @@ func (w *Walker) biasOf(before, v Node) float64 {
 	if v == before {
 		return w.bias[0]
 	}
-	if w.bias[1] != w.bias[2] {
-		if _, aside := slices.BinarySearch(w.g.Neighbours(before), v); aside {
-			return w.bias[1]
-		}
+	if w.bias[1] != w.bias[2] && contains(w.g.Neighbours(before), v) {
+		return w.bias[1]
 	}
 	return w.bias[2]
+}
+
+// contains searches a sorted list that is not empty. It has no branch on the comparison, which would be mispredicted
+// half of the time.
+func contains(sorted []Node, v Node) bool {
+	at := 0
+	for n := len(sorted); n > 1; n -= n / 2 {
+		at += n / 2 &^ int((int64(v)-int64(sorted[at+n/2]))>>63)
+	}
+	return sorted[at] == v
 }
 
 // biasedStep accepts or redraws an unbiased step. Where nearly all are rejected, it weighs all neighbours instead.
 func (w *Walker) biasedStep(before, u, v Node, r *random) Node {
 	for range w.g.Degree(u) {
-		if x := r.float(); x < min(w.bias[0], w.bias[1], w.bias[2]) || x < w.biasOf(before, v) {
+		if x := r.float(); x < w.leastBias || x < w.biasOf(before, v) {
 			return v
 		}
 		v = w.step(u, r)
@@ -116,10 +125,10 @@ func (w *Walker) biasedStep(before, u, v Node, r *random) Node {
 func (w *Walker) Visits(j *Job) []int64 {
 	n := w.g.Nodes()
 	counts, total := perWorker(j, func() []int64 { return make([]int64, n) }), make([]int64, n)
-	used := make([]atomic.Bool, j.Workers)
+	used := make([]bool, j.Workers)
 	j.Expect(w.Count())
 	j.each(w.Count(), w.grain(), func(worker, lo, hi int) {
-		used[worker].Store(true)
+		used[worker] = true
 		own := *counts(worker)
 		var walk []Node
 		for i := lo; i < hi; i++ {
@@ -131,7 +140,7 @@ func (w *Walker) Visits(j *Job) []int64 {
 		j.Advance(hi - lo)
 	})
 	for worker := range used {
-		if used[worker].Load() {
+		if used[worker] {
 			for u, count := range *counts(worker) {
 				total[u] += count
 			}

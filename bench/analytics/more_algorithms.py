@@ -24,7 +24,7 @@ CASES = [
     ("knn.filtered.stats", "d", "nodeProperties: 'embedding', targetNodeFilter: 'Few'", ""),
     ("nodeSimilarity.filtered.stats", "d", "sourceNodeFilter: 'Few', targetNodeFilter: 'Few'", ""),
     ("node2vec.stream", "u", "embeddingDimension: 64, walksPerNode: 1, walkLength: 20", "nodeId"),
-    ("randomWalk.stats", "u", "walksPerNode: 2, inOutFactor: 2", ""),
+    ("randomWalk.stream", "u", "walksPerNode: 2, inOutFactor: 2", "nodeIds"),
     ("kmeans.stats", "d", "nodeProperty: 'embedding', k: 20, deltaThreshold: 0", ""),
     ("modularity.stats", "u", "communityProperty: 'group'", ""),
     ("modularityOptimization.stats", "u", "", ""),

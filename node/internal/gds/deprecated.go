@@ -54,8 +54,12 @@ var oldForms = map[string]struct{ columns, writeProperty string }{
 	"gds.beta.model.list":                 {columns: oldModelColumns},
 	"gds.beta.model.drop":                 {columns: oldModelColumns},
 	"gds.alpha.closeness.harmonic.stream": {columns: "nodeId centrality:FLOAT"},
-	"gds.beta.closeness.mutate":           {columns: "nodePropertiesWritten mutateProperty:STRING centralityDistribution mutateMillis " + timingColumns},
-	"gds.beta.closeness.write":            {columns: "nodePropertiesWritten writeProperty:STRING centralityDistribution writeMillis " + timingColumns},
+	"gds.beta.closeness.mutate": {
+		columns: "nodePropertiesWritten mutateProperty:STRING centralityDistribution mutateMillis " + timingColumns,
+	},
+	"gds.beta.closeness.write": {
+		columns: "nodePropertiesWritten writeProperty:STRING centralityDistribution writeMillis " + timingColumns,
+	},
 	"gds.alpha.closeness.harmonic.write": {
 		"nodes writeProperty:STRING writeMillis computeMillis preProcessingMillis centralityDistribution", "centrality",
 	},

@@ -2,7 +2,6 @@ package gds
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"math"
 	"slices"
@@ -45,8 +44,10 @@ func exportGraph(c *call) error {
 		e.defaultType = "REL"
 	}
 	var keys []string
-	cfg.entries("additionalNodeProperties", "property", items(cfg.get("additionalNodeProperties")), func(name, key string, entry *config) {
-		e.additional, keys, e.defaults = append(e.additional, name), append(keys, key), append(e.defaults, entry.get("defaultValue"))
+	const more = "additionalNodeProperties"
+	cfg.entries(more, "property", items(cfg.get(more)), func(name, key string, entry *config) {
+		e.additional, keys = append(e.additional, name), append(keys, key)
+		e.defaults = append(e.defaults, entry.get("defaultValue"))
 	})
 	cfg.positive("writeConcurrency", 4)
 	cfg.flag("enableDebugLog", false)
@@ -75,7 +76,10 @@ func exportGraph(c *call) error {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(c.Context), retryFor)
 		defer cancel()
 		_, dropErr := e.run(ctx, "system", "DROP DATABASE $name", named)
-		return errors.Join(err, dropErr)
+		if dropErr != nil {
+			return invalid("The export failed: %v. Its incomplete database `%s` could not be dropped: %v", err, e.database, dropErr)
+		}
+		return err
 	}
 	return c.emitFields(fields{
 		"dbName": e.database, "graphName": g.Name, "nodeCount": len(p.IDs), "relationshipCount": p.RelationshipCount(),

@@ -67,7 +67,8 @@ func streamed(n int, emit func(c *call, i int) error) result {
 func configureArticulationPoints(*config, mode) task {
 	return task{footprint{perNode: 104}, func(in *input) (result, error) {
 		_, marked := analytics.Cuts(in.job, in.Graph)
-		points, column := analytics.Matching(in.job, len(marked), func(u int) bool { return marked[u] }), make(projection.Ints, len(marked))
+		points := analytics.Matching(in.job, len(marked), func(u int) bool { return marked[u] })
+		column := make(projection.Ints, len(marked))
 		for _, u := range points {
 			column[u] = 1
 		}
