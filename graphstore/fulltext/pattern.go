@@ -38,6 +38,9 @@ func goPattern(pattern string) (string, error) {
 	refuse := func(why string) (string, error) {
 		return "", &SyntaxError{reason: fmt.Sprintf("The regular expression /%.100s/ %s.", pattern, why)}
 	}
+	if len(pattern) > patternMax/8 {
+		return refuse(fmt.Sprintf("is longer than %d bytes", patternMax/8))
+	}
 	var out []string // atoms with their repetitions, and operators
 	var groups []int // where the open ones begin in out
 	for rest := []rune(pattern); len(rest) > 0; {
