@@ -24,6 +24,7 @@ const (
 
 	reclaimPause = 2 * time.Second // before each round, so that a run of deletions is handled together
 	compactStep  = 32 << 20        // bytes of tables in one compaction, which needs as much free space and delays Close
+	collectTries = 10              // a collection is refused right after another
 	keyOverhead  = 16              // bytes that a record takes besides its row, roughly
 )
 
@@ -147,7 +148,6 @@ func (s *Store) compactIfWorthwhile(ctx context.Context, prefix byte, shrunk shr
 	if err != nil || shrunk.bytes < int64(size)/garbageShare {
 		return false, err
 	}
-	paged.Collect() // for the pages of the same rows; Go's own next collection may be two minutes away
 	levels, err := s.db.SSTables(pebble.WithKeyRangeFilter(start, end))
 	if err != nil {
 		return false, err
@@ -157,6 +157,9 @@ func (s *Store) compactIfWorthwhile(ctx context.Context, prefix byte, shrunk shr
 			return false, err
 		}
 		start = stop
+	}
+	// The pages of the same rows are freed by a garbage collection, and Go's own next one may be two minutes away.
+	for try := 0; try < collectTries && !paged.Collect() && sleep(ctx, reclaimPause); try++ {
 	}
 	return true, nil
 }

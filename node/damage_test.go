@@ -196,8 +196,8 @@ func TestDamageInACluster(t *testing.T) {
 	first := leader(nil)
 	table, _ := largestTable(t, folder(first))
 	flipMiddle(t, table)
-	awaitDamage(t, first, "file")
 	second := leader(first)
+	awaitDamage(t, first, "file")
 
 	// It finds the pages of the next one, none of which are in memory.
 	pages := filepath.Join(folder(second), "store", "pages.data")

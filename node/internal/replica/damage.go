@@ -7,12 +7,14 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync/atomic"
 	"time"
 
 	"graticule/catalog"
 	"graticule/graphstore"
 	"graticule/internal/durable"
+	"graticule/node/internal/local"
 	"graticule/node/internal/scrub"
 )
 
@@ -127,10 +129,12 @@ func (d *Replica) tendDamage(ctx context.Context) {
 		case <-h.changed:
 		}
 		lost := h.lost.Load()
-		if (h.handOver.Swap(false) || lost) && d.Group != nil && len(d.Group.Voters()) > 1 {
-			if err := d.Group.StepDown(); err != nil {
-				d.n.Log.Warn("a damaged leader found no successor", "database", d.Def.Name, "error", err)
-			}
+		switch repairing := h.handOver.Swap(false); {
+		case d.Group == nil:
+		case lost: // closing it causes an election anyway
+			d.resign(ctx, handOverPatience)
+		case repairing:
+			d.resign(ctx, resignTimeout)
 		}
 		if lost {
 			h.reopen.Store(true)
@@ -140,6 +144,25 @@ func (d *Replica) tendDamage(ctx context.Context) {
 		if h.repaired.Swap(false) && d.Group != nil {
 			d.Group.RenewSnapshot()
 		}
+	}
+}
+
+// resignTimeout is how long a leader with a repaired table looks for a successor before it stays.
+const resignTimeout = 30 * time.Second
+
+// resign hands leadership over. Raft's own choice of a successor may be down or slow, so the others are tried in turn.
+func (d *Replica) resign(ctx context.Context, timeout time.Duration) {
+	others := slices.DeleteFunc(d.Group.Voters(), func(id string) bool { return id == d.n.ID })
+	if len(others) == 0 {
+		return
+	}
+	end, err := time.Now().Add(timeout), d.Group.StepDown()
+	for i := 0; local.Sleep(ctx, relayCheck) && d.Group.IsLeader(); i++ {
+		if time.Now().After(end) {
+			d.n.Log.Warn("a damaged leader found no successor", "database", d.Def.Name, "error", err)
+			return
+		}
+		err = d.Group.StepDownTo(others[i%len(others)])
 	}
 }
 
