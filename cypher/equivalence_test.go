@@ -9,7 +9,7 @@ import (
 )
 
 // equal are queries that must give the same rows on any graph: one that the
-// planner has a shortcut for, one that it solves path by path.
+// planner has a shortcut for, one that is solved clause by clause and path by path.
 var equal = [][2]string{
 	{"MATCH (s:S)-->()-->(n) RETURN DISTINCT n.i", "MATCH p = (s:S)-->()-->(n) RETURN DISTINCT n.i"},
 	{"MATCH (s:S)-->()-->()-->(n) RETURN DISTINCT n.i", "MATCH p = (s:S)-->()-->()-->(n) RETURN DISTINCT n.i"},
@@ -79,14 +79,16 @@ var equal = [][2]string{
 func TestEqualQueries(t *testing.T) {
 	for seed := uint64(1); seed <= 25; seed++ {
 		r := rand.New(rand.NewPCG(seed, 11))
-		d := newDatabase(t)
-		mustRun := func(q string) string {
+		fast, plain := newDatabase(t), newDatabase(t)
+		plain.Engine.Stepwise()
+		runOn := func(d *database, q string) string {
 			rows, _, err := d.run(q, nil)
 			if err != nil {
 				t.Fatalf("seed %d: %s: %v", seed, q, err)
 			}
 			return rows
 		}
+		mustRun := func(q string) { runOn(fast, q); runOn(plain, q) }
 		if seed%2 == 0 {
 			mustRun("CREATE INDEX FOR (n:X) ON (n.i)")
 			mustRun("CREATE INDEX FOR (n:X) ON (n.s)")
@@ -103,7 +105,7 @@ func TestEqualQueries(t *testing.T) {
 		for _, q := range equal {
 			var got [2][]string
 			for i := range q {
-				got[i] = strings.Split(mustRun(q[i]), "; ")
+				got[i] = strings.Split(runOn([]*database{fast, plain}[i], q[i]), "; ")
 				slices.Sort(got[i])
 			}
 			if !slices.Equal(got[0], got[1]) {

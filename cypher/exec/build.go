@@ -21,6 +21,9 @@ func (pl *planner) build(o *order) []op {
 		b.ops = append(b.ops, op{name: "Projection", details: "path", rows: o.rows, build: path.build()})
 		b.have[path.slot] = true
 	}
+	for _, path := range pl.p.lengths {
+		b.ops = append(b.ops, op{name: "Projection", details: "length", rows: o.rows, build: path.buildLength})
+	}
 	b.filters(o.rows)
 	return b.ops
 }
@@ -123,7 +126,7 @@ func (b *builder) find(a action) {
 // stands for the rest of the order.
 func (b *builder) solve(o *order, i int) bool {
 	a := o.actions[i]
-	x := a.rel
+	x := b.absorbing(a.rel)
 	for _, s := range x.conditions() {
 		b.reads(s.deps)
 	}
@@ -155,8 +158,13 @@ func (b *builder) solve(o *order, i int) bool {
 	}
 	earlier := slices.Clone(b.earlier)
 	at := len(b.ops)
-	b.ops = append(b.ops, op{name: x.operator(a), details: details, rows: a.rows, build: b.expand(x, a, earlier, onPath), many: b.expandMany(x, a, earlier)})
-	if !b.p.repeatable {
+	step, pruned := b.pruned(x, a)
+	if !pruned {
+		step = op{name: x.operator(a), details: details, rows: a.rows, build: b.expand(x, a, earlier, onPath), many: b.expandMany(x, a, earlier)}
+		step = b.avoidingDense(step, x, a, earlier)
+	}
+	b.ops = append(b.ops, step)
+	if !b.p.repeatable && !pruned { // no later part can share a relationship with a pruned one
 		b.earlier = append(b.earlier, x)
 	}
 	have[x.slot] = true
@@ -260,9 +268,6 @@ func (pl *planner) expand(x *patternRel, a action, earlier []*patternRel, onPath
 	case !a.haveFrom && !a.haveTo:
 		return x.eachRel(a.cursors(), earlier)
 	case x.variable:
-		if pl.prunes(x, a) {
-			return x.reachWithin(a.haveFrom)
-		}
 		return x.expandVariable(a.haveFrom, into, pl.keepsList(x), earlier)
 	case into:
 		return x.expandInto(earlier)
@@ -281,9 +286,6 @@ func (pl *planner) expandMany(x *patternRel, a action, earlier []*patternRel) so
 		}
 		return x.relChunks(a.cursors(), earlier)
 	case x.variable:
-		if pl.prunes(x, a) {
-			return x.reachWithinChunks(a.haveFrom)
-		}
 		return nil
 	}
 	return x.expandChunks(a.haveFrom, earlier)
@@ -374,7 +376,8 @@ func (pl *planner) chain(from *patternNode, hops []reachHop) string {
 // keepsList tells whether the relationships of the variable x are asked for: by
 // what follows, by a path or a group, or by another relationship, which must be none of them.
 func (pl *planner) keepsList(x *patternRel) bool {
-	return pl.wanted(x.slot) || pl.readsRel(x.slot) || x.relsTo >= 0 || x.nodesFrom >= 0 || x.nodesTo >= 0 || len(pl.p.rels) > 1 || len(pl.p.paths) > 0
+	return pl.wanted(x.slot) || pl.readsRel(x.slot) || x.relsTo >= 0 || x.nodesFrom >= 0 || x.nodesTo >= 0 || len(pl.p.rels) > 1 || len(pl.p.paths) > 0 ||
+		pl.p.lengthMatters(x)
 }
 
 func (pl *planner) wanted(slot int) bool { return pl.p.needed == nil || pl.p.needed[slot] }
@@ -398,7 +401,7 @@ func (pl *planner) readBy(slot int) bool {
 // which only the last node is wanted. It marks the predicates the chain takes over.
 func (pl *planner) reachable(o *order, used []bool) (hops []reachHop, from *patternNode, at int) {
 	p := pl.p
-	if !p.distinct || p.needed == nil || len(p.paths) > 0 {
+	if !p.distinct || p.needed == nil || len(p.paths)+len(p.lengths) > 0 {
 		return nil, nil, 0
 	}
 	for at = 0; at < len(o.actions) && o.actions[at].node != nil; at++ {
@@ -451,14 +454,6 @@ func (pl *planner) readsRel(slot int) bool {
 		}
 	}
 	return false
-}
-
-// prunes tells whether of the variable relationship x just the far node is
-// wanted, and each once.
-func (pl *planner) prunes(x *patternRel, a action) bool {
-	p := pl.p
-	return (p.distinct || p.once) && p.needed != nil && len(p.paths) == 0 && a.haveFrom != a.haveTo && !x.bound && x.min <= 1 && x.isLocal(pl.own) && len(x.moreSlots()) == 0 &&
-		!pl.wanted(x.slot) && !pl.readsRel(x.slot) && !slices.ContainsFunc(p.rels, func(other *patternRel) bool { return other != x && !p.repeatable && x.mayShare(other) })
 }
 
 // mayShare tells whether a relationship could stand in both x and other.

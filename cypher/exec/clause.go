@@ -137,8 +137,9 @@ func (c *compiler) clauses(q *ast.SingleQuery) *chain {
 	}
 	var pending *pattern // of the MATCH just before
 	var ordered orderedFrom
-	fed := c.fed
-	c.fed = false
+	fed, asSet := c.fed, c.asSet
+	c.fed, c.asSet = false, false
+	compiled := make([]compiledClause, len(q.Clauses))
 	var merged []*ast.Merge // that may still have rows to come
 	for i, cl := range q.Clauses {
 		last, optional := pending, false
@@ -206,6 +207,7 @@ func (c *compiler) clauses(q *ast.SingleQuery) *chain {
 			changed = writing{}
 		}
 		changed.clause(c, cl)
+		volatile := c.volatile
 		switch cl := cl.(type) {
 		case *ast.Match:
 			if cl.Search != nil {
@@ -218,7 +220,7 @@ func (c *compiler) clauses(q *ast.SingleQuery) *chain {
 				name = "Optional"
 			}
 			c.add(ch, name, cl, st).pattern = p
-			pending = p
+			pending, compiled[i] = p, compiledClause{pattern: p, slots: c.scope.slots, volatile: c.volatile > volatile}
 			if ordered.clause(c, cl, p); i == 0 && !cl.Optional && cl.Search == nil && !c.stepwise && !fed {
 				ordered = orderedFrom{first: p}
 			}
@@ -289,7 +291,11 @@ func (c *compiler) clauses(q *ast.SingleQuery) *chain {
 			c.fail(cl, "UnexpectedSyntax", "This clause is not supported yet")
 		}
 		ordered.clause(c, cl, nil)
+		if compiled[i].volatile = c.volatile > volatile; c.onlyReads(cl) {
+			compiled[i].projection = ch.stages[len(ch.stages)-1].proj
+		}
 	}
+	c.demands(q.Clauses, compiled, asSet)
 	if !ch.returns && len(q.Clauses) > 0 {
 		switch last := q.Clauses[len(q.Clauses)-1].(type) {
 		case *ast.Match, *ast.With, *ast.Unwind, *ast.Let, *ast.Filter, *ast.OrderByClause, *ast.LoadCSV:
@@ -336,6 +342,7 @@ func (c *compiler) match(m *ast.Match) (*pattern, stage) {
 	p := c.pattern(m.Pattern.Parts, m.Where)
 	c.hints(p, m.Hints)
 	c.repeatable = false
+	c.noteLabels(p)
 	var fresh []int
 	for name, slot := range c.scope.slots {
 		if _, ok := before.slots[name]; !ok {
@@ -344,25 +351,42 @@ func (c *compiler) match(m *ast.Match) (*pattern, stage) {
 	}
 	optional := m.Optional
 	return p, func(r *run, next sink, enough *errEnough) sink {
-		s := &matchSink{r: r, next: next, enough: enough}
-		defer func(outer *int64) { r.holder = outer }(r.holder)
-		r.holder = &s.held
-		if !optional {
-			r.late = &s.late
+		s := &matchSink{r: r, p: p, next: next, enough: enough, optional: optional, fresh: fresh}
+		if len(p.lists) == 0 {
+			s.link()
 		}
-		var many take
-		if to, ok := next.(chunkSink); ok {
-			many = func(c *chunk) error { s.found = true; return to.pushChunk(c) }
-		}
-		ops := p.plan(r).ops
-		s.run = r.solver(ops, func(f frame) error { s.found = true; return next.push(f) }, many)
-		if optional {
-			s.fresh = fresh
-		} else if groups, ok := next.(*groupSink); ok {
-			s.several = severalCores(r, p, ops, groups)
-		}
-		s.optional = optional
 		return s
+	}
+}
+
+// noteLabels keeps the labels of the pattern's nodes, for the estimates of later patterns.
+func (c *compiler) noteLabels(p *pattern) {
+	if c.labels == nil {
+		c.labels = map[int][]string{}
+	}
+	for _, n := range p.nodes {
+		if len(n.must) > 0 {
+			c.labels[n.slot] = n.must
+		}
+	}
+}
+
+// link plans the pattern and builds its steps.
+func (s *matchSink) link() {
+	r, next := s.r, s.next
+	defer func(outer *int64) { r.holder = outer }(r.holder)
+	r.holder = &s.held
+	if !s.optional {
+		r.late = &s.late
+	}
+	var many take
+	if to, ok := next.(chunkSink); ok {
+		many = func(c *chunk) error { s.found = true; return to.pushChunk(c) }
+	}
+	ops := s.p.plan(r).ops
+	s.run = r.solver(ops, func(f frame) error { s.found = true; return next.push(f) }, many)
+	if groups, ok := next.(*groupSink); ok && !s.optional {
+		s.several = severalCores(r, s.p, ops, groups)
 	}
 }
 
@@ -370,7 +394,8 @@ func (c *compiler) match(m *ast.Match) (*pattern, stage) {
 // nulls when there is no solution.
 type matchSink struct {
 	r        *run
-	run      push
+	p        *pattern
+	run      push // nil until the pattern is planned
 	next     sink
 	fresh    []int
 	optional bool
@@ -382,6 +407,10 @@ type matchSink struct {
 }
 
 func (s *matchSink) push(f frame) error {
+	if s.run == nil {
+		s.p.measureLists(s.r, f)
+		s.link()
+	}
 	if s.several != nil {
 		if done, err := s.several.run(f); done || err != nil {
 			return err

@@ -11,8 +11,9 @@ import (
 func (c *compiler) query(q *ast.Query) *queryPlan {
 	plan := &queryPlan{distinct: q.Distinct}
 	outer, fed, batchClauses := c.scope, c.fed, c.batchClauses
+	asSet := q.Next == nil && (c.asSet || len(q.Distinct) > 0 && q.Distinct[0])
 	for i, part := range q.Parts {
-		c.scope, c.fed = outer.clone(), fed
+		c.scope, c.fed, c.asSet = outer.clone(), fed, asSet && part.Braced == nil && part.Conditional == nil
 		ch := c.single(part)
 		if i > 0 {
 			first := plan.chains[0]

@@ -89,7 +89,7 @@ func (pl *planner) union(limit float64) []op {
 func (p *pattern) narrowed(at, i int) *pattern {
 	or := p.preds[at]
 	out := &pattern{
-		paths: p.paths, repeatable: p.repeatable, dynamic: p.dynamic,
+		paths: p.paths, measured: p.measured, lengths: p.lengths, repeatable: p.repeatable, dynamic: p.dynamic,
 		needed: p.needed, distinct: p.distinct, once: p.once, counting: p.counting,
 		preds: slices.Concat(p.preds[:at], or.alternatives[i], p.preds[at+1:]),
 	}

@@ -30,11 +30,12 @@
 //	Expressions        expression.go call.go comparison.go in.go list.go label.go factor.go
 //	                   within.go functionaccess.go property.go borrow.go
 //	Pattern planning   pattern.go query.go statistics.go order.go build.go steps.go disjunction.go joinmatches.go
+//	                   demand.go pathpredicates.go listsizes.go
 //	Scans and seeks    access.go indexes.go seeks.go either.go ordered.go search.go
-//	Expansions, joins  expand.go intersect.go join.go hashjoin.go rescan.go
-//	Paths              quantified.go every.go reach.go shortest.go selector.go automaton.go
+//	Expansions, joins  expand.go intersect.go join.go hashjoin.go rescan.go dense.go
+//	Paths              quantified.go every.go reach.go prune.go detour.go shortest.go selector.go automaton.go
 //	Counting matches   countstore.go countplan.go countpaths.go countpairs.go countsieve.go countclasses.go countlabel.go
-//	Projection         project.go sinks.go sort.go distinct.go group.go fold.go
+//	Projection         project.go sinks.go sort.go distinct.go group.go orderedgroups.go fold.go
 //	Updates            create.go write.go delete.go mergecheck.go refusal.go
 //	Eager barriers     eagerness.go matched.go written.go mergeeager.go settle.go
 //	Vectorization      chunk.go vector.go arithmetic.go callvector.go seekchunks.go chunksinks.go

@@ -11,8 +11,8 @@ import (
 // of the relationships of a path or of a relationship of variable length. That
 // of none(…) is that the condition is false.
 func (c *compiler) everyElement(pr *predicate, e ast.Expr) {
-	q, ok := e.(*ast.Quantifier)
-	if !ok || (q.Kind != "all" && q.Kind != "none") || q.Predicate == nil {
+	q := quantifierOf(e)
+	if q == nil || q.Predicate == nil {
 		return
 	}
 	of, rels := q.List, true
@@ -51,14 +51,8 @@ func (c *compiler) everyElement(pr *predicate, e ast.Expr) {
 // each of their elements as they go, so that no walk goes on behind one that
 // fails. It tells whether nothing is left of the predicate.
 func (p *pattern) whileWalking(pr *predicate) bool {
-	if pr.each == nil {
+	if pr.each == nil || !p.isLocal(pr) {
 		return false
-	}
-	own := p.ownSlots()
-	for s := range pr.eachDeps {
-		if s != pr.eachSlot && own[s] {
-			return false // known when the pattern is solved
-		}
 	}
 	for _, x := range p.rels {
 		if pr.eachRel && x.walks() && (x.slot == pr.eachOf || x.relsTo == pr.eachOf) {
@@ -83,6 +77,26 @@ func (p *pattern) whileWalking(pr *predicate) bool {
 	return false
 }
 
+// isLocal tells whether the condition on each element reads nothing else of the pattern.
+func (p *pattern) isLocal(pr *predicate) bool {
+	for s := range p.ownSlots() {
+		if pr.eachDeps[s] {
+			return false
+		}
+	}
+	return true
+}
+
+// noteReads notes what a condition on the element in a slot reads besides.
+func (x *patternRel) noteReads(slot int, deps map[int]bool) {
+	if x.reads == nil {
+		x.reads = map[int]bool{}
+	}
+	for s := range deps {
+		x.reads[s] = x.reads[s] || s != slot
+	}
+}
+
 // walks tells whether x is solved by walking along it.
 func (x *patternRel) walks() bool {
 	return x.variable && !x.bound && x.shortest == "" && x.repeat == nil && x.selection == nil
@@ -91,12 +105,7 @@ func (x *patternRel) walks() bool {
 // require adds a condition on each relationship of x, which stands in a slot
 // and besides reads what is solved before the pattern.
 func (x *patternRel) require(slot int, test eval, deps map[int]bool, text string) {
-	if x.reads == nil {
-		x.reads = map[int]bool{}
-	}
-	for s := range deps {
-		x.reads[s] = x.reads[s] || s != slot
-	}
+	x.noteReads(slot, deps)
 	first := x.test
 	x.test = func(r *run, f frame, v graph.Value) (bool, error) {
 		if first != nil {

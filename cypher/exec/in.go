@@ -1,7 +1,10 @@
 package exec
 
 import (
+	"slices"
+
 	"graticule/cypher/ast"
+	"graticule/cypher/fn"
 	"graticule/graph"
 )
 
@@ -9,11 +12,14 @@ import (
 // looked up in rather than walked.
 const lookupPays = 8
 
+// lookupUses is how often a list that rows may change is walked before a table is made of it.
+const lookupUses = 8
+
 // in compiles x IN list. A list that no row changes (written out, a parameter, a
-// range of these) is made once for a run, into a table.
+// range of these) is made once for a run, into a table. So is one that many rows share.
 func (c *compiler) in(e *ast.Binary, left, walked eval) eval {
 	if !sameInAllRows(e.Right) {
-		return walked
+		return c.inShared(e, left, walked)
 	}
 	list, id := c.expr(e.Right), c.tables
 	c.tables++
@@ -33,6 +39,102 @@ func (c *compiler) in(e *ast.Binary, left, walked eval) eval {
 	}
 }
 
+// inShared compiles x IN list for a list that a variable holds, or a map in one.
+func (c *compiler) inShared(e *ast.Binary, left, walked eval) eval {
+	if !c.isShared(e.Right) {
+		return walked
+	}
+	list, id := c.expr(e.Right), c.tables
+	c.tables++
+	return func(r *run, f frame) (graph.Value, error) {
+		v, err := left(r, f)
+		if err != nil {
+			return graph.Null, err
+		}
+		l, err := list(r, f)
+		if err != nil {
+			return graph.Null, err
+		}
+		if t := r.sharedTable(id, l, 1); t != nil {
+			return t.in(r, v)
+		}
+		return r.operate(ast.OpIn, (*fn.Context).In, v, l)
+	}
+}
+
+// isShared tells whether e may give the very same list for many rows. A node's property is read anew each time.
+func (c *compiler) isShared(e ast.Expr) bool {
+	switch e := e.(type) {
+	case *ast.Variable:
+		return !isEntity(c.scope.kinds[e.Name])
+	case *ast.Property:
+		return c.isShared(e.Subject)
+	}
+	return isHeld(e)
+}
+
+// inSharedVector is inShared for chunks whose rows all have the same list.
+func (c *compiler) inSharedVector(e *ast.Binary, left vector) vector {
+	if !c.isShared(e.Right) || len(c.projected) > 0 {
+		return nil
+	}
+	list, deps, id := c.expr(e.Right), c.deps(e.Right), c.tables
+	c.tables++
+	return func(r *run, c *chunk, out *graph.Column) error {
+		if slices.ContainsFunc(c.lanes, func(l lane) bool { return deps[l.slot] }) {
+			return errByRow
+		}
+		l, err := list(r, c.f)
+		if err != nil {
+			return err
+		}
+		values := column()
+		defer putColumn(values)
+		if err := left(r, c, values); err != nil {
+			return err
+		}
+		t := r.sharedTable(id, l, c.n)
+		out.Reset()
+		for i := range c.n {
+			var found graph.Value
+			if t != nil {
+				found, err = t.in(r, values.At(i))
+			} else {
+				found, err = r.operate(ast.OpIn, (*fn.Context).In, values.At(i), l)
+			}
+			if err != nil {
+				return err
+			}
+			out.Append(found)
+		}
+		return nil
+	}
+}
+
+// sharedTable notes uses of a list at one place of the statement, and returns its table once that pays.
+func (r *run) sharedTable(id int, list graph.Value, uses int) *valueTable {
+	if len(list.AsListOrNil()) < lookupPays {
+		return nil
+	}
+	for len(r.tables) <= id {
+		r.tables = append(r.tables, nil)
+	}
+	if r.tables[id] == nil {
+		r.tables[id] = &valueTable{}
+	}
+	t := r.tables[id]
+	if t.candidate != list { // lists never change, so the same address means the same elements
+		r.shrink(t.held)
+		*t = valueTable{candidate: list}
+	}
+	if t.uses < lookupUses && t.uses+uses >= lookupUses && (t.fill(r, list) != nil || r.outgrown(t.held)) {
+		r.shrink(t.held) // without memory for a table the list is walked
+		*t = valueTable{candidate: list, uses: lookupUses}
+	}
+	t.uses += uses
+	return t.orNone()
+}
+
 func sameInAllRows(e ast.Expr) bool {
 	if call, ok := e.(*ast.Call); ok && lowerName(call) == "range" {
 		for _, a := range call.Args {
@@ -46,13 +148,18 @@ func sameInAllRows(e ast.Expr) bool {
 	return parameter || writtenOut(e)
 }
 
-// valueTable is a list as tables of its integers and texts.
+// valueTable is a list as tables of its integers, texts and entities.
 type valueTable struct {
-	ints  map[int64]struct{}
-	texts map[string]struct{}
-	rest  []graph.Value // elements that are neither, nor null
-	null  bool
-	list  graph.Value
+	ints     map[int64]struct{}
+	texts    map[string]struct{}
+	entities map[graph.Value]struct{} // by reference
+	rest     []graph.Value            // elements that are none of these, nor null
+	null     bool
+	list     graph.Value
+	held     int64 // bytes
+
+	candidate graph.Value // the list that rows share at present
+	uses      int         // of it
 }
 
 // table gives the table of a list; nil when the list is short, or is none.
@@ -90,7 +197,13 @@ func (t *valueTable) fill(r *run, v graph.Value) error {
 		if err := r.grow(entryBytes); err != nil {
 			return err
 		}
+		t.held += entryBytes
 		switch x.Kind() {
+		case graph.KindNode, graph.KindRel:
+			if t.entities == nil {
+				t.entities = map[graph.Value]struct{}{}
+			}
+			t.entities[reference(x)] = struct{}{}
 		case graph.KindNull:
 			t.null = true
 		case graph.KindInt:
@@ -112,6 +225,10 @@ func (t *valueTable) in(r *run, v graph.Value) (graph.Value, error) {
 		_, found = t.ints[v.AsInt()]
 	case graph.KindString:
 		_, found = t.texts[v.AsString()]
+	case graph.KindNode, graph.KindRel:
+		_, found = t.entities[reference(v)]
+	case graph.KindNull:
+		return graph.Null, nil
 	default:
 		return r.context.Interruptible(func() (graph.Value, error) { return r.context.In(v, t.list) })
 	}

@@ -1,6 +1,10 @@
 package exec
 
-import "graticule/cypher/plan"
+import (
+	"maps"
+
+	"graticule/cypher/plan"
+)
 
 // patternMax is the most nodes and relationships of one MATCH.
 const patternMax = 2000
@@ -13,6 +17,8 @@ type planned struct {
 	asked   *statistics
 	schema  uint64
 	watched []watched
+
+	listSizes map[int]int // as in run
 }
 
 // watched is a node of which the parameters say how many there are.
@@ -28,7 +34,7 @@ const paramsFactor = 8
 
 // fits tells whether the plan still suits the graph of r.
 func (pl *planned) fits(r *run, p *pattern) bool {
-	if pl.schema != r.graph.SchemaVersion() || !pl.asked.hold(r) {
+	if pl.schema != r.graph.SchemaVersion() || !pl.asked.hold(r) || !pl.listsFit(r, p) {
 		return false
 	}
 	if len(pl.watched) == 0 {
@@ -46,7 +52,7 @@ func (pl *planned) fits(r *run, p *pattern) bool {
 
 // plan orders the pattern for the graph of r, or takes the order at hand.
 func (p *pattern) plan(r *run) *planned {
-	if !p.ordered {
+	if !p.ordered && r.profile == nil {
 		return p.planFor(r)
 	}
 	pl := r.plans[p]
@@ -61,10 +67,11 @@ func (p *pattern) plan(r *run) *planned {
 }
 
 func (p *pattern) planFor(r *run) *planned {
+	p.measureLists(r, nil)
 	if pl := p.planned.Load(); pl != nil && pl.fits(r, p) {
 		return pl
 	}
-	pl := &planned{schema: r.graph.SchemaVersion()}
+	pl := &planned{schema: r.graph.SchemaVersion(), listSizes: maps.Clone(r.listSizes)}
 	if p.never {
 		pl.asked = newStatistics(r)
 		pl.ops = []op{{name: "EmptyResult", build: func(*run, push) push { return func(frame) error { return nil } }}}

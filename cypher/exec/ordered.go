@@ -44,6 +44,7 @@ type orderWish struct {
 	property    string // with the direction, for plans
 	descending  bool
 	extreme     bool
+	grouped     bool // the rows are grouped before they are sorted
 	skip, limit eval
 	told        bool       // skip and limit are known before a row comes
 	between     []*pattern // solved for the rows before they are sorted
@@ -52,8 +53,9 @@ type orderWish struct {
 // orderedFrom notes, while clauses are compiled, the pattern whose rows are still in
 // the order in which it made them.
 type orderedFrom struct {
-	first   *pattern
-	between []*pattern
+	first    *pattern
+	between  []*pattern
+	grouping *projection // that the rows have passed; its groups keep the order of their first rows
 }
 
 // clause follows the rows through a clause that stands behind the first one.
@@ -79,11 +81,23 @@ func (o *orderedFrom) projection(c *compiler, p *projection) {
 	if first == nil {
 		return
 	}
-	if p.groups || p.distinct || len(p.order) > 0 || p.skip != nil || p.limit != nil {
+	groups := p.groups && len(p.keys) > 0 && !p.distinct && !c.writes && o.grouping == nil
+	if groups {
+		o.grouping = p
+	}
+	if p.groups && !groups || p.distinct || len(p.order) > 0 || p.skip != nil || p.limit != nil {
 		o.first = nil
 	}
 	w := p.wish
 	switch {
+	case o.grouping != nil:
+		if w == nil || p.limit == nil || p.groups && !groups || first.nameOf(w.slot) == "" {
+			return
+		}
+		if o.grouping.inOrder = c.orderBy(o.grouping, w.origin); o.grouping.inOrder == nil {
+			return
+		}
+		o.grouping.inOrder.sorted, w.grouped = p, true
 	case p.groups:
 		w = c.extreme(p)
 	case p.limit == nil && (len(p.order) > 1 || p.distinct || c.writes):
@@ -253,7 +267,7 @@ func (p *patient) Close() error { return nil }
 
 // indexed hands on the nodes of the index.
 func (s *orderedScan) indexed(r *run, next take) push {
-	if s.wish.wanted(r) == 0 {
+	if s.wish.wanted(r) == 0 || s.wish.grouped { // groups need the exact order
 		return s.node.seekChunks(s.use)(r, next)
 	}
 	a := r.arrival(s.wish)
@@ -347,7 +361,8 @@ func (pl *planner) inOrder(o *order, ops []op) *orderedScan {
 		return nil
 	}
 	a := o.actions[0]
-	if a.index != nil && a.rel.slot == w.slot && sorts(a.index.index, w.key) {
+	useless := func(x graph.Index) bool { return w.grouped && w.share(pl.r, x.ID, o.rows) == 1 }
+	if a.index != nil && a.rel.slot == w.slot && sorts(a.index.index, w.key) && !useless(a.index.index) {
 		a.index.descending = w.descending
 		return &orderedScan{wish: w, use: *a.index, bounded: true}
 	}
@@ -356,7 +371,7 @@ func (pl *planner) inOrder(o *order, ops []op) *orderedScan {
 		return nil
 	}
 	for _, x := range pl.r.indexes() {
-		if !n.sortedBy(x, w.key) {
+		if !n.sortedBy(x, w.key) || useless(x) {
 			continue
 		}
 		switch a.access.name {
@@ -442,7 +457,7 @@ func (pl *planner) led(best *plan.Op) *order {
 			if _, bounded := useIndex(x, n.seeks, pl.free); bounded {
 				q.Nodes[i].Hint = &plan.Hint{Type: x.Type, Label: x.Labels[0], Properties: x.Properties}
 			}
-			if other := plan.Best(q, pl.stats); other.Cost*w.part(pl.r, other.Rows) < best.Cost {
+			if other := plan.Best(q, pl.stats); other.Cost*w.share(pl.r, x.ID, other.Rows) < best.Cost {
 				return pl.actions(other)
 			}
 			return nil

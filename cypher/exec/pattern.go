@@ -32,6 +32,10 @@ type pattern struct {
 	weighable bool
 	reads     []variableRead // how the needed slots are used
 
+	measured map[int]bool  // slots of paths and lists of which min(length) is taken; that alone does not make them needed
+	lengths  []pathBinding // paths of which only the length is computed
+	lists    []seek        // conditions `IN list` whose lists are measured before planning
+
 	wish    *orderWish
 	ordered bool // what follows may rest on the order of its rows: a run keeps its plan
 	// whole tells that the consumer takes all rows, so that the pattern may be
@@ -54,6 +58,7 @@ type patternNode struct {
 	test   labelTest // nil when no labels
 	plain  string    // the label when test asks for it alone, "" otherwise
 	must   []string  // labels that any match has
+	likely []string  // labels that an earlier pattern asked for; only for estimates
 	anyOf  []string  // labels of which any match has one; nil when not known
 	props  []propEquals
 	seeks  []seek // conditions of WHERE that an index may answer; WHERE checks them again
@@ -136,6 +141,7 @@ type predicate struct {
 	eachOf     int    // of the path, or of the list of relationships
 	eachRel    bool
 	eachDeps   map[int]bool
+	walk       *walkCondition // what a walk may check in place of test; nil for most
 
 	reads        []variableRead
 	differs      bool          // it is a <> b of two variables
@@ -202,7 +208,7 @@ func (p *pattern) ownSlots() map[int]bool {
 			own[s] = true
 		}
 	}
-	for _, b := range p.paths {
+	for _, b := range slices.Concat(p.paths, p.lengths) {
 		own[b.slot] = true
 	}
 	return own
@@ -452,7 +458,7 @@ func (c *compiler) node(p *pattern, el *ast.NodePattern, known map[string]bool) 
 				}
 			}
 			if n == nil {
-				n = &patternNode{slot: slot, name: name, bound: known[name]}
+				n = &patternNode{slot: slot, name: name, bound: known[name], likely: c.labels[slot]}
 				p.nodes = append(p.nodes, n)
 			}
 		} else {

@@ -151,10 +151,14 @@ func (ch *chain) operators(r *run) *Operator {
 				on(st.name, st.details, at.Estimated, p)
 			}
 		case st.proj != nil:
-			if st.proj.groups {
+			inOrder := st.proj.groupsInOrder(r)
+			if st.proj.groups && !inOrder {
 				order = ""
 			}
 			st.proj.operators(st.proj.arrivesSorted(r), func(name, details string, estimated float64) {
+				if name == "EagerAggregation" && inOrder {
+					name = "OrderedAggregation"
+				}
 				if sorting[name] {
 					order = st.proj.orderText
 				}

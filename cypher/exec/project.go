@@ -33,6 +33,7 @@ type projection struct {
 	before    *scope      // of the rows that come in
 	wish      *orderWish  // its first key, where that is a property
 	sorted    *pattern    // that may give the rows in the order of that
+	inOrder   *groupOrder // of its groups; nil when their rows come in no order
 	live      []int       // slots that may be read behind it
 	inexact   atomic.Bool // its aggregates met values that are not to be aggregated in parts
 
@@ -366,6 +367,9 @@ func (p *projection) stages(r *run, next sink, enough *errEnough, lazy bool) sin
 	if p.distinct {
 		next = &distinctSink{slots: p.decisive, live: p.live, seen: dedup{r: r}, next: next, enough: enough}
 	}
+	if p.groupsInOrder(r) {
+		return newOrderedGroupSink(r, p, next, enough)
+	}
 	if p.groups {
 		g := newGroupSink(r, p, next, enough)
 		if p.arrivesSorted(r) {
@@ -523,6 +527,14 @@ func (c *compiler) inform(p *pattern, optional bool, proj *ast.Projection, out *
 		}
 	} else {
 		counted = nil
+	}
+	if distinct && len(out.aggs) > 0 {
+		lengths := p.leastLengths(proj, out)
+		p.measure(lengths, out)
+		counted = map[*ast.Call]bool{}
+		for call := range lengths {
+			counted[call] = true
+		}
 	}
 	p.reads = nil
 	read := func(e ast.Expr) { p.reads = append(p.reads, readsOf(e, out.before.slots, counted)...) }

@@ -39,6 +39,9 @@ func (pl *planner) query() *plan.Query {
 // are its conditions. The values of parameters are told for some keys.
 func (pl *planner) planNode(n *patternNode, told []string) plan.Node {
 	out := plan.Node{Bound: n.bound, Must: n.must, AnyOf: n.anyOf, Hint: pl.p.hints[n.slot]}
+	if n.bound && len(n.must) == 0 {
+		out.Must = n.likely
+	}
 	for _, s := range n.conditions() {
 		when := s.known
 		if when == knownParameter && !slices.Contains(told, s.key) {
@@ -86,6 +89,7 @@ func (pl *planner) told(n *patternNode) []string {
 
 func (pl *planner) planCondition(s seek, when known) plan.Condition {
 	c := plan.Condition{Kind: s.kind, Key: s.key, Deps: pl.elements(s.deps), Fixed: s.known != knownLate}
+	c.Length = pl.r.listSizes[s.list]
 	if when != knownLate && s.value != nil {
 		if v, err := s.value(pl.r, nil); err == nil {
 			c.Value = &v
@@ -131,6 +135,7 @@ func (pl *planner) planRel(x *patternRel) plan.Rel {
 		}
 		out.Conditions = append(out.Conditions, pl.planCondition(s, when))
 	}
+	out.Pruned = pl.prunable(x, func(i int) bool { return pl.p.preds[i].walk != nil }) && len(pl.p.sharing(x)) == 0
 	out.Read = x.name != "" && (pl.wanted(x.slot) || pl.readsRel(x.slot))
 	out.Counted = [2]bool{pl.onlyCounted(x, action{haveFrom: true}), pl.onlyCounted(x, action{haveTo: true})}
 	return out

@@ -293,14 +293,9 @@ func (s *reaching) prove(i int, v graph.NodeID, f frame, used []graph.RelID) ([]
 	return proof, err
 }
 
-// reachWithin solves a relationship of variable length of which only the far
+// reachWithinChunks solves a relationship of variable length of which only the far
 // node is wanted, each once: breadth first, for a shortest walk is a path. Its
 // lower bound is 0 or 1.
-func (x *patternRel) reachWithin(haveFrom bool) stepBuilder {
-	return func(r *run, next push) push { return x.reachWithinChunks(haveFrom)(r, r.byRow(next)) }
-}
-
-// reachWithinChunks is reachWithin.
 func (x *patternRel) reachWithinChunks(haveFrom bool) source {
 	fromSlot, toSlot, dir := x.sides(haveFrom)
 	plain := x.test == nil && len(x.props) == 0

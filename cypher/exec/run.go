@@ -115,6 +115,7 @@ type run struct {
 	free       []*expander
 	instances  []*instance
 	plans      map[*pattern]*planned // of patterns whose rows are to come in order
+	listSizes  map[int]int           // of the lists of IN that were measured, by their numbers
 	arrivals   map[*orderWish]*arrival
 	weight     int64 // how many rows the one on its way stands for
 	writes     bool  // the statement may write

@@ -104,6 +104,11 @@ type compiler struct {
 	projected  map[string]int // texts of expressions a projection has computed, with their slots; for its ORDER BY and WHERE
 
 	userFunctions []string // called so far
+	volatile      int      // calls of random functions compiled so far
+
+	asSet  bool             // the consumer of the query at hand ignores duplicate rows
+	lists  int              // of IN, whose lengths plans depend on
+	labels map[int][]string // that earlier patterns asked of the nodes in slots
 
 	batchClauses int // IN TRANSACTIONS compiled so far
 }

@@ -73,6 +73,7 @@ type seek struct {
 	known       known // of value
 	deps        map[int]bool
 	either      []seek // of the branches of a disjunction
+	list        int    // numbers the list of IN from 1, if its length can be measured
 }
 
 func (c *compiler) conjuncts(p *pattern, e ast.Expr) {
@@ -94,6 +95,7 @@ func (c *compiler) conjuncts(p *pattern, e ast.Expr) {
 	}
 	p.noted = p.noted[:0]
 	c.seeks(p, e)
+	p.noteLists()
 	pr.notes = slices.Clone(p.noted)
 	_, pr.labels = e.(*ast.LabelPredicate)
 	pr.searches = ast.Any(e, searches)
@@ -145,6 +147,10 @@ func (c *compiler) seeks(p *pattern, e ast.Expr) {
 				return
 			}
 			s.value, s.known = c.expr(value), knownOf(value)
+			if kind == seekIn && isHeld(value) {
+				c.lists++
+				s.list = c.lists
+			}
 		}
 		p.note(slot, s)
 	}

@@ -156,7 +156,7 @@ func (c *compiler) subqueryPlan(e *ast.Subquery) *queryPlan {
 	saved := c.scope
 	c.scope = saved.clone()
 	c.scope.enclose()
-	c.scope.listed = true
+	c.scope.listed, c.asSet = true, e.Kind == "EXISTS"
 	plan := c.query(&q)
 	c.scope = saved
 	return plan

@@ -473,8 +473,11 @@ func pairwise(left, right vector, op operation) vector {
 // inVector compiles IN of a list that is written out.
 func (c *compiler) inVector(e *ast.Binary) vector {
 	left := c.known(e.Left)
-	if _, ok := e.Right.(*ast.List); left == nil || !ok || !writtenOut(e.Right) {
+	if left == nil {
 		return nil
+	}
+	if _, ok := e.Right.(*ast.List); !ok || !writtenOut(e.Right) {
+		return c.inSharedVector(e, left)
 	}
 	return pairwise(left, constantVector(c.expr(e.Right)), (*fn.Context).In)
 }

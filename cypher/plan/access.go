@@ -85,6 +85,20 @@ func (p *planner) found(i int, ready func(*Condition) bool) Access {
 	return p.cheapest(&p.q.Nodes[i], &p.nodes[i], ready)
 }
 
+// AccessTo gives the cheapest way to a node by those of its conditions that are ready.
+func AccessTo(n *Node, stats Statistics, ready func(condition int) bool) Access {
+	p := &planner{stats: stats, indexes: stats.Indexes(), total: max(1, stats.Nodes(""))}
+	f := p.labelled(n)
+	return p.cheapest(n, &f, func(c *Condition) bool {
+		for k := range n.Conditions {
+			if c == &n.Conditions[k] {
+				return ready(k)
+			}
+		}
+		return true // a branch of a disjunction that is ready
+	})
+}
+
 // cheapest is found for a node that need not be one of the pattern.
 func (p *planner) cheapest(n *Node, f *nodeFacts, ready func(*Condition) bool) Access {
 	var keys []int // conditions of equality, one for each key
@@ -95,7 +109,8 @@ func (p *planner) cheapest(n *Node, f *nodeFacts, ready func(*Condition) bool) A
 			continue
 		}
 		if c.Key == KeyID || c.Key == KeyElementID {
-			return Access{Kind: SeekID, Conditions: []int{k}, Rows: 1, Cost: 1}
+			ids := float64(max(1, c.Length))
+			return Access{Kind: SeekID, Conditions: []int{k}, Rows: ids, Cost: ids}
 		}
 		if _, ok := equal[c.Key]; !ok && c.Kind == Equal {
 			equal[c.Key] = c.Value

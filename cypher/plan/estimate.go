@@ -120,7 +120,7 @@ func (p *planner) nodeShare(n *Node, count float64) float64 {
 		switch {
 		case len(c.Deps) > 0:
 		case c.Key == KeyID || c.Key == KeyElementID:
-			return 1 / max(count, 1)
+			return min(1, float64(max(1, c.Length))/max(count, 1))
 		case c.Kind == Equal:
 			if have, ok := equal[c.Key]; !ok || have == nil {
 				equal[c.Key] = c.Value
@@ -228,6 +228,9 @@ func (p *planner) indexShare(n *Node, key string, q graph.RangeQuery, count floa
 // inShare is keyShare for key IN list.
 func (p *planner) inShare(n *Node, c *Condition, count float64) float64 {
 	elements := unknownList
+	if c.Length > 0 {
+		elements = float64(c.Length)
+	}
 	if c.Value != nil && c.Value.Kind() == graph.KindList {
 		list := c.Value.AsList()
 		if elements = float64(len(list)); len(list) <= listTried {
@@ -359,6 +362,9 @@ func (p *planner) relFacts(x *Rel) relFacts {
 		onward := [2]float64{p.onward(from, x.Direction, x.Types, f.size), p.onward(to, x.Direction.Reverse(), x.Types, f.size)}
 		for side := range f.fan {
 			f.fan[side] = max(leastFan, walks(steps[side], onward[side], x.Min, x.Max)*conditions)
+			if x.Pruned {
+				f.fan[side] = min(f.fan[side], p.total)
+			}
 		}
 		f.each = [2]float64{min(1, to.count/p.total), min(1, from.count/p.total)}
 		f.factor = math.Sqrt(f.fan[0]*f.fan[1]) / p.total
@@ -398,7 +404,7 @@ func (p *planner) onward(n *nodeFacts, dir graph.Direction, types []string, size
 // walks gives the number of paths of min to max steps from a node of a degree, through nodes of the degree onward.
 func walks(degree, onward float64, least, most int64) float64 {
 	if most < 0 || most > deepest {
-		most = deepest
+		least, most = min(least, deepest), deepest
 	}
 	sum, step := 0.0, 1.0
 	for i := int64(0); i <= most; i++ {

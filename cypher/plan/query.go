@@ -43,6 +43,8 @@ type Rel struct {
 	// Read tells that the relationship itself is read later: a scan of all, in
 	// their own order, finds its type and its properties beside it.
 	Read bool
+	// Pruned tells that each end of a variable length is found once, not once for each path.
+	Pruned bool
 }
 
 // RelKind tells how a relationship can be solved.
@@ -67,6 +69,8 @@ type Condition struct {
 	Deps  []int        // elements of the pattern that the value needs
 	Value *graph.Value // when it is known now; else nil
 	Fixed bool         // the same for all rows
+
+	Length int // of the list of In, when that is known but not its Value; else 0
 
 	Either []Condition // of kind Either: one of these holds
 }

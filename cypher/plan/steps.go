@@ -1,6 +1,9 @@
 package plan
 
-import "slices"
+import (
+	"math"
+	"slices"
+)
 
 // state is a set of solved elements with the cheapest way to it.
 type state struct {
@@ -17,6 +20,7 @@ const (
 	leastRows  = 0.1 // for the costs of what is expected to find nothing
 	mostRows   = 1e200
 	nodesTried = 64  // looked at for one step
+	meetCost   = 4   // of setting up a search from both ends
 	searchCost = 100 // of a search for paths between two nodes
 )
 
@@ -83,6 +87,8 @@ func (p *planner) extendRels(s *state, emit func(adds []int, op Op)) bool {
 			switch {
 			case x.Kind == Repeated:
 				op.Cost += rows * f.fan[0]
+			case x.Pruned && x.Min <= 1: // searched from both ends
+				op.Cost += rows * (meetCost + 2*math.Sqrt(min(f.fan[0], f.fan[1])))
 			case x.Variable:
 				op.Cost += rows * stepCost * f.fan[0]
 			default:
