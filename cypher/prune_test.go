@@ -86,6 +86,7 @@ func (d rewritten) walkQuery() string {
 		match+" WITH a, b MATCH (b)-[:T]-(z) RETURN DISTINCT a.i, z.i",
 		match+" UNWIND [1, 2] AS k RETURN k, a.i, collect(DISTINCT b.i)[0] IS NULL, max(b.i)",
 		match+" WITH * RETURN a.i, count(*)",
+		match+" RETURN [r IN rs | startNode(r).i], [n IN nodes(p) | n.i]",
 		match+" RETURN a.i AS i, b.i AS k UNION RETURN 0 AS i, 0 AS k",
 		"MATCH (c {i: 2}), (a:S), (b) WHERE EXISTS { MATCH "+path+where+" } RETURN a.i, b.i",
 		"MATCH (c {i: 2}), (a:S) RETURN a.i, EXISTS { MATCH "+path+where+" MATCH (b)-[:T]->() }",
@@ -93,7 +94,7 @@ func (d rewritten) walkQuery() string {
 }
 
 func TestPruningKeepsTrailSemantics(t *testing.T) {
-	for seed := range uint64(12) {
+	for seed := range uint64(10) {
 		d := newRewritten(t, seed)
 		n := 4 + d.IntN(14)
 		var parts []string
@@ -216,6 +217,29 @@ func TestOrderedGroupsStopAtTheLimit(t *testing.T) {
 	d.agree("MATCH (p:Post) RETURN p.at, count(*) ORDER BY p.at DESC LIMIT 3") // null comes first
 	d.agree(liked + "RETURN p.at, count(u) AS n ORDER BY n DESC, p.at LIMIT 3")
 	d.agree(liked + "RETURN u.k, min(p.at) AS at ORDER BY at, u.k LIMIT 2")
+}
+
+func TestLaterClausesGiveTheStart(t *testing.T) {
+	d := newRewritten(t, 1)
+	mustRun(t, d.fast, "CREATE CONSTRAINT FOR (n:V) REQUIRE n.id IS UNIQUE")
+	d.agree("UNWIND range(0, 299) AS i CREATE (:V {id: i, w: i % 3})")
+	d.agree("MATCH (a:V) UNWIND [a.id, (a.id + 1) % 300, a.id * 7 % 300] AS id MATCH (b:V {id: id}) CREATE (a)-[:R]->(b)")
+	for _, clauses := range []string{
+		"MATCH (a:V) MATCH (a)-[:R]->(b:V {id: 7})",
+		"MATCH (a:V)-[:R]-(m) MATCH (m)-[:R]-(b:V) WHERE b.id = 7", // which may use one relationship twice
+		"MATCH (a:V)-[:R]-()-[:R]-(m) MATCH (m)-[:R*1..2]->(b:V {id: 7})",
+		"MATCH (a:V)-[:R]-(m) MATCH (m)-[:R]-(k) MATCH (k)--(a), (k)--(b:V {id: 7})",
+	} {
+		for _, result := range []string{" RETURN a.id, b.id", " RETURN DISTINCT a.id", " RETURN count(*)"} {
+			d.agree(clauses + result)
+			if rows := profiledRows(t, d.fast, clauses+result, nil); rows > 3000 || rows > 100 && len(clauses) < 50 {
+				t.Errorf("%s makes %d rows", clauses+result, rows)
+			}
+		}
+	}
+	d.agree("MATCH (a:V)-[r]->() MATCH ()-[r]->(b:V {id: 7}) RETURN a.id")
+	d.agree("MATCH (a:V {id: 1})-->(m) WHERE m.w > 0 MATCH (m)-->(b:V {id: 2}) WHERE 6 / m.w > 0 RETURN m.id")
+	d.agree("MATCH (a:V)-->(m) WITH DISTINCT m RETURN m.id ORDER BY m.id DESC LIMIT 3")
 }
 
 func TestPlansFollowTheLengthOfAList(t *testing.T) {

@@ -149,14 +149,14 @@ func (b *builder) solve(o *order, i int) bool {
 		}
 	}
 	if b.whole && i == len(o.actions)-1 && b.onlyCounted(x, a) {
-		b.ops = append(b.ops, op{name: "GetDegree", details: x.title(), rows: o.rows, build: x.degree(a.haveFrom, b.earlier)})
+		b.ops = append(b.ops, op{name: "GetDegree", details: x.title(), rows: o.rows, build: x.degree(a.haveFrom, x.sameClause(b.earlier))})
 		return true
 	}
 	details := x.title()
 	if a.index != nil {
 		details = indexDetails(x.title(), a.index.index, a.index.how)
 	}
-	earlier := slices.Clone(b.earlier)
+	earlier := x.sameClause(b.earlier)
 	at := len(b.ops)
 	step, pruned := b.pruned(x, a)
 	if !pruned {
@@ -234,7 +234,11 @@ func (b *builder) join(a action) {
 		}
 	}
 	if !b.p.repeatable {
-		j.left, j.right = slices.Clone(b.earlier), side.earlier
+		for _, x := range side.earlier {
+			if left := x.sameClause(b.earlier); len(left) > 0 {
+				j.left, j.right = append(j.left, left), append(j.right, x)
+			}
+		}
 		b.earlier = append(b.earlier, side.earlier...)
 	}
 	name := "NodeHashJoin"
@@ -262,7 +266,7 @@ func (pl *planner) expand(x *patternRel, a action, earlier []*patternRel, onPath
 	case x.selection != nil:
 		return x.expandSelection(earlier)
 	case x.repeat != nil:
-		return x.expandRepeat(into, earlier)
+		return x.expandRepeat(a.haveFrom, into, earlier)
 	case x.bound && !x.variable && !a.haveFrom && !a.haveTo:
 		return x.fromBound(earlier)
 	case !a.haveFrom && !a.haveTo:
@@ -401,10 +405,10 @@ func (pl *planner) readBy(slot int) bool {
 // which only the last node is wanted. It marks the predicates the chain takes over.
 func (pl *planner) reachable(o *order, used []bool) (hops []reachHop, from *patternNode, at int) {
 	p := pl.p
-	if !p.distinct || p.needed == nil || len(p.paths)+len(p.lengths) > 0 {
+	if !p.distinct || p.needed == nil || len(p.paths)+len(p.lengths) > 0 || p.mayRepeat() {
 		return nil, nil, 0
 	}
-	for at = 0; at < len(o.actions) && o.actions[at].node != nil; at++ {
+	for at = 0; at < len(o.actions) && o.actions[at].node != nil && o.actions[at].legs == nil; at++ {
 	}
 	chain := o.actions[at:]
 	if len(chain) < 2 {

@@ -57,7 +57,7 @@ type countPlan struct {
 func (pl *planner) countable() (shape pathcount.Pattern, c countPlan, ok bool) {
 	p := pl.p
 	if !p.weighable || p.repeatable || p.dynamic || pl.r.writes || len(p.hints) > 0 ||
-		len(p.rels) == 0 || len(p.rels) > pathcount.RelsMax {
+		len(p.rels) == 0 || len(p.rels) > pathcount.RelsMax || p.mayRepeat() {
 		return shape, c, false
 	}
 	varies := func(e propEquals) bool { return len(e.deps) > 0 }

@@ -85,13 +85,11 @@ func (pl *planner) union(limit float64) []op {
 	}}}
 }
 
-// narrowed returns a copy of the pattern, with the same slots, for the i-th alternative of its predicate at.
-func (p *pattern) narrowed(at, i int) *pattern {
-	or := p.preds[at]
+// clone returns a copy of the pattern with the same slots, and the copy of each node.
+func (p *pattern) clone() (*pattern, map[*patternNode]*patternNode) {
 	out := &pattern{
 		paths: p.paths, measured: p.measured, lengths: p.lengths, repeatable: p.repeatable, dynamic: p.dynamic,
-		needed: p.needed, distinct: p.distinct, once: p.once, counting: p.counting,
-		preds: slices.Concat(p.preds[:at], or.alternatives[i], p.preds[at+1:]),
+		needed: p.needed, distinct: p.distinct, once: p.once, counting: p.counting, preds: p.preds,
 	}
 	copies := map[*patternNode]*patternNode{}
 	for _, n := range p.nodes {
@@ -104,6 +102,14 @@ func (p *pattern) narrowed(at, i int) *pattern {
 		c.from, c.to, c.seeks = copies[x.from], copies[x.to], slices.Clone(x.seeks)
 		out.rels = append(out.rels, &c)
 	}
+	return out, copies
+}
+
+// narrowed returns a copy of the pattern for the i-th alternative of its predicate at.
+func (p *pattern) narrowed(at, i int) *pattern {
+	or := p.preds[at]
+	out, _ := p.clone()
+	out.preds = slices.Concat(p.preds[:at], or.alternatives[i], p.preds[at+1:])
 	for _, pr := range or.alternatives[i] {
 		out.note(pr.notes[0].slot, pr.notes[0].seek)
 	}

@@ -12,11 +12,12 @@ import (
 // up. Without such nodes it gives every pair. Only statements that do not write
 // use it. A table that outgrows the memory goes to files (putoff.go).
 type patternJoin struct {
-	side        []op
-	outer       []int         // slots of earlier clauses that the side reads
-	on          []int         // slots of the nodes
-	slots       []int         // that the side fills for the rows
-	left, right []*patternRel // relationships of both parts, which must differ
+	side  []op
+	outer []int           // slots of earlier clauses that the side reads
+	on    []int           // slots of the nodes
+	slots []int           // that the side fills for the rows
+	right []*patternRel   // relationships of the side
+	left  [][]*patternRel // for each of these, those of the other part from which it must differ
 }
 
 // joining is the state of a join in a run.
@@ -204,14 +205,14 @@ func (j *joining) keyOf(f frame) {
 
 // apart tells whether no relationship of one part stands in the other.
 func (h *patternJoin) apart(f frame) bool {
-	for _, x := range h.right {
+	for i, x := range h.right {
 		switch v := f[x.slot]; v.Kind() {
 		case graph.KindRel:
-			if usedBy(h.left, f, v.RelID()) {
+			if usedBy(h.left[i], f, v.RelID()) {
 				return false
 			}
 		case graph.KindList:
-			if slices.ContainsFunc(v.AsList(), func(rel graph.Value) bool { return usedBy(h.left, f, rel.RelID()) }) {
+			if slices.ContainsFunc(v.AsList(), func(rel graph.Value) bool { return usedBy(h.left[i], f, rel.RelID()) }) {
 				return false
 			}
 		}

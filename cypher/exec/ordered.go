@@ -55,6 +55,7 @@ type orderWish struct {
 type orderedFrom struct {
 	first    *pattern
 	between  []*pattern
+	merged   bool        // the rows have passed DISTINCT
 	grouping *projection // that the rows have passed; its groups keep the order of their first rows
 }
 
@@ -85,7 +86,8 @@ func (o *orderedFrom) projection(c *compiler, p *projection) {
 	if groups {
 		o.grouping = p
 	}
-	if p.groups && !groups || p.distinct || len(p.order) > 0 || p.skip != nil || p.limit != nil {
+	o.merged = o.merged || p.distinct // which keeps the first of equal rows, in their order
+	if p.groups && !groups || len(p.order) > 0 || p.skip != nil || p.limit != nil {
 		o.first = nil
 	}
 	w := p.wish
@@ -100,7 +102,7 @@ func (o *orderedFrom) projection(c *compiler, p *projection) {
 		o.grouping.inOrder.sorted, w.grouped = p, true
 	case p.groups:
 		w = c.extreme(p)
-	case p.limit == nil && (len(p.order) > 1 || p.distinct || c.writes):
+	case p.limit == nil && (len(p.order) > 1 || o.merged || c.writes):
 		w = nil
 	}
 	if w == nil {

@@ -103,6 +103,7 @@ type patternRel struct {
 	selection *selection  // of a path with a selector
 	within    *selection  // of which x is a part
 	walk      bool        // its relationships may repeat
+	clause    int         // tells the MATCH clauses of a joined pattern apart
 }
 
 // isLocal tells whether the conditions of x need nothing but x itself and
@@ -162,7 +163,11 @@ func (c *compiler) patternIn(parts []*ast.PathPattern, where ast.Expr, known map
 	c.patterns++
 	var inline []ast.Expr
 	for _, part := range parts {
+		before := len(p.rels)
 		inline = append(inline, c.path(p, part, known)...)
+		for _, x := range p.rels[before:] {
+			x.clause = c.clauseOf[part]
+		}
 	}
 	if size := len(p.nodes) + len(p.rels); size > patternMax {
 		c.fail(parts[0], "", "A pattern of %d nodes and relationships is too large; the limit is %d. Split it up into several clauses.", size, patternMax)

@@ -18,6 +18,7 @@ type pruning struct {
 	haveFrom bool
 	into     bool
 	lengths  bool          // each end must come with its least length, in the slot of x; it may come with others too
+	repeat   *repetition   // of x, as it is walked; may be nil
 	earlier  []*patternRel // whose relationships are taken
 }
 
@@ -54,7 +55,7 @@ func (x *patternRel) step() *patternRel {
 // sharing returns the other parts of the pattern that could use the same relationship as x.
 func (p *pattern) sharing(x *patternRel) (others []*patternRel) {
 	for _, other := range p.rels {
-		if other.slot != x.slot && x.step().mayShare(other.step()) {
+		if other.slot != x.slot && other.clause == x.clause && x.step().mayShare(other.step()) {
 			others = append(others, other)
 		}
 	}
@@ -73,6 +74,9 @@ func (b *builder) pruned(x *patternRel, a action) (step op, ok bool) {
 		if !slices.ContainsFunc(b.earlier, func(e *patternRel) bool { return e.slot == other.slot }) {
 			return step, false
 		}
+	}
+	if x.repeat != nil {
+		p.repeat = x.repeat.from(a.haveFrom)
 	}
 	step = op{name: "VarLengthExpand(Pruning,BFS,All)", details: x.title(), rows: a.rows, many: p.chunks}
 	simple := x.repeat == nil && x.min <= 1 && len(x.stops)+len(p.earlier) == 0
@@ -139,8 +143,9 @@ func (p *pruning) chunks(r *run, next take) push {
 	if x.max < 0 {
 		common.longest = math.MaxInt64
 	}
-	if x.repeat != nil {
-		common.dir, common.repeated = x.step().direction, x.repeat.edges(r)
+	if p.repeat != nil {
+		_, _, common.dir = x.step().sides(p.haveFrom)
+		common.repeated = p.repeat.edges(r)
 	}
 	if far := (reachHop{node: x.end(p.haveFrom)}); !p.into {
 		common.mayEnd = far.nodeTest(r)

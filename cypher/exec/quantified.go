@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"maps"
 	"slices"
 
 	"graticule/cypher/ast"
@@ -12,8 +13,9 @@ type repetition struct {
 	inner       *pattern
 	first, last *patternNode // of inner; first is set before each repetition
 	groups      []groupVariable
-	rels        []int // slots of inner relationships in path order; single ones and lists
-	slots       []int // all slots of inner
+	rels        []int        // slots of inner relationships in path order; single ones and lists
+	slots       []int        // all slots of inner
+	outside     map[int]bool // slots from outside that its conditions read
 }
 
 // groupVariable is a variable inside a repetition and the list of its values outside.
@@ -64,6 +66,9 @@ func (c *compiler) quantified(p *pattern, q *ast.QuantifiedPath, known map[strin
 	c.conditions(inner, append(inline, where...))
 	c.repeatable = p.repeatable
 	own := inner.ownSlots()
+	rep.outside = map[int]bool{}
+	inner.conditionReads(rep.outside)
+	maps.DeleteFunc(rep.outside, func(slot int, _ bool) bool { return own[slot] })
 	rep.first.bound = true
 	for s := range own {
 		rep.slots = append(rep.slots, s)
@@ -186,9 +191,43 @@ func (rep *repetition) simple(x *patternRel) bool {
 	return true
 }
 
-// expandRepeat walks the repetitions depth first from the solved start.
-func (x *patternRel) expandRepeat(into bool, earlier []*patternRel) stepBuilder {
-	rep := x.repeat
+// reversible tells whether the repetitions of x can be walked from their end. own are the slots of its pattern.
+func (x *patternRel) reversible(own map[int]bool) bool {
+	for slot := range x.repeat.outside {
+		if own[slot] {
+			return false
+		}
+	}
+	return x.within == nil && !x.repeat.inner.dynamic && !x.repeat.inner.never &&
+		!slices.ContainsFunc(x.repeat.inner.nodes, func(n *patternNode) bool { return n.bound && n != x.repeat.first })
+}
+
+// from returns the repetition as it is walked from its first node, or else from its last.
+func (rep *repetition) from(first bool) *repetition {
+	if first {
+		return rep
+	}
+	back := *rep
+	inner, copies := rep.inner.clone()
+	back.inner, back.first, back.last = inner, copies[rep.last], copies[rep.first]
+	back.last.bound = false
+	back.first.bound = true
+	back.rels = slices.Clone(rep.rels)
+	slices.Reverse(back.rels)
+	return &back
+}
+
+// expandRepeat walks the repetitions depth first from a solved end.
+func (x *patternRel) expandRepeat(haveFrom, into bool, earlier []*patternRel) stepBuilder {
+	rep := x.repeat.from(haveFrom)
+	fromSlot, toSlot, _ := x.sides(haveFrom)
+	inOrder := func(walked []graph.Value) graph.Value {
+		list := slices.Clone(walked)
+		if !haveFrom {
+			slices.Reverse(list)
+		}
+		return graph.List(list)
+	}
 	return func(r *run, next push) push {
 		may := x.guide(r, true, earlier)
 		var trail []graph.Value // relationships walked so far
@@ -200,12 +239,12 @@ func (x *patternRel) expandRepeat(into bool, earlier []*patternRel) stepBuilder 
 			if depth < x.min || (into && at.NodeID() != want) {
 				return nil
 			}
-			f[x.slot] = graph.List(slices.Clone(trail))
+			f[x.slot] = inOrder(trail)
 			for i, g := range rep.groups {
-				f[g.group] = graph.List(slices.Clone(lists[i]))
+				f[g.group] = inOrder(lists[i])
 			}
 			if !into {
-				f[x.to.slot] = at
+				f[toSlot] = at
 			}
 			return next(f)
 		}
@@ -269,15 +308,15 @@ func (x *patternRel) expandRepeat(into bool, earlier []*patternRel) stepBuilder 
 			return inner(f)
 		}
 		return func(f frame) error {
-			start := f[x.from.slot]
-			if start.Kind() != graph.KindNode || (into && f[x.to.slot].Kind() != graph.KindNode) {
+			start := f[fromSlot]
+			if start.Kind() != graph.KindNode || (into && f[toSlot].Kind() != graph.KindNode) {
 				return nil
 			}
 			trail, depth = trail[:0], 0
 			for i := range lists {
 				lists[i] = lists[i][:0]
 			}
-			want = f[x.to.slot].NodeID()
+			want = f[toSlot].NodeID()
 			if x.min == 0 {
 				if err := emit(f, start); err != nil {
 					return err

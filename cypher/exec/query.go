@@ -15,7 +15,7 @@ const opaque = 0.75
 // query describes the pattern to the planner.
 func (pl *planner) query() *plan.Query {
 	p := pl.p
-	q := &plan.Query{Tables: !pl.r.writes, Joins: !pl.r.writes && p.whole && !p.dynamic, Intersects: !pl.r.writes}
+	q := &plan.Query{Tables: !pl.r.writes, Joins: !pl.r.writes && p.whole && !p.dynamic, Intersects: !pl.r.writes && !p.mayRepeat()}
 	pl.watched = nil
 	for i, n := range p.nodes {
 		told := pl.told(n)
@@ -122,7 +122,7 @@ func (pl *planner) planRel(x *patternRel) plan.Rel {
 	case x.shortest != "" || x.selection != nil:
 		out.Kind = plan.Between
 	case x.repeat != nil:
-		out.Kind = plan.Repeated
+		out.Kind, out.Reversible = plan.Repeated, x.reversible(pl.own)
 	case x.bound && x.variable:
 		out.Kind = plan.BoundList
 	case x.bound:

@@ -106,9 +106,10 @@ type compiler struct {
 	userFunctions []string // called so far
 	volatile      int      // calls of random functions compiled so far
 
-	asSet  bool             // the consumer of the query at hand ignores duplicate rows
-	lists  int              // of IN, whose lengths plans depend on
-	labels map[int][]string // that earlier patterns asked of the nodes in slots
+	asSet    bool                     // the consumer of the query at hand ignores duplicate rows
+	lists    int                      // of IN, whose lengths plans depend on
+	clauseOf map[*ast.PathPattern]int // numbers the clauses of joined ones; the first has 0
+	labels   map[int][]string         // that earlier patterns asked of the nodes in slots
 
 	batchClauses int // IN TRANSACTIONS compiled so far
 }

@@ -45,6 +45,8 @@ type Rel struct {
 	Read bool
 	// Pruned tells that each end of a variable length is found once, not once for each path.
 	Pruned bool
+	// Reversible tells that a Repeated path can also go on from To.
+	Reversible bool
 }
 
 // RelKind tells how a relationship can be solved.

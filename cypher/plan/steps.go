@@ -72,7 +72,7 @@ func (p *planner) extendRels(s *state, emit func(adds []int, op Op)) bool {
 			}
 			op.Found = s.rows
 			op.Cost = s.cost + rows*searchCost
-		case x.Kind == Repeated && !op.HaveFrom:
+		case x.Kind == Repeated && !op.HaveFrom && !x.Reversible:
 			continue
 		case !op.HaveFrom && !op.HaveTo:
 			if x.Kind != Bound || p.nodes[x.From].hinted || p.nodes[x.To].hinted {
