@@ -17,6 +17,7 @@ import (
 	"graticule/internal/testing/cases"
 	"graticule/internal/testing/cases/overbolt"
 	"graticule/internal/testing/difftest"
+	"graticule/internal/testing/difftest/cost"
 )
 
 func main() {
@@ -30,6 +31,8 @@ func main() {
 	ask := flag.String("ask", "", "play this statement, or several parted by semicolons and line ends, and print both answers")
 	cypher25 := flag.Bool("cypher25", false, "have statements read as Cypher 25; ORACLE is a Neo4j that has it")
 	plain := flag.Bool("plain", false, "compare with the engine itself, which then goes clause by clause and plans by guesses; needs no ORACLE")
+	costs := flag.Bool("cost", false, "compare CPU time on a graph with hubs, cycles and indexes; needs ORACLE_PID too")
+	sample := flag.Int("sample", 10, "with -cost, compare the answer of every so many quick statements; 0 for none")
 	params := flag.String("params", "", "parameters of -ask, as a map of literals")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
@@ -45,7 +48,13 @@ func main() {
 		defer oracle.Close()
 		c.Neo = func() cases.Database { return oracle }
 	}
-	good, err := play(ctx, c, *all, *ask, *params)
+	var good bool
+	var err error
+	if *costs {
+		good, err = compareCost(ctx, cost.Config{Seed: *seed, Statements: *statements, Sample: *sample})
+	} else {
+		good, err = play(ctx, c, *all, *ask, *params)
+	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "differ:", err)
 	}
