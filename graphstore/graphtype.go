@@ -9,7 +9,7 @@ import (
 )
 
 // An element type of the graph type is a set of dependent constraints on its
-// identifying label or relationship type; docs/cypher.md names the cases.
+// identifying label or relationship type; cypher/testdata/cases/README.md names the cases.
 
 // ChangeGraphType drops constraints by name, those that depend on the graph type
 // too, and then creates others. After an error the transaction must not commit.

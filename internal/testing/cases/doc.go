@@ -11,7 +11,7 @@
 //	file people.csv            a file in the import folder, for the cases below;
 //	  name,age                 .gz and .zip are made of the text
 //
-//	case what is shown [PT1 TR39]       ids of what is shown, as docs/cypher.md
+//	case what is shown [PT1 TR39]       ids of what is shown, as README.md there
 //	  MATCH (a:A) WHERE a.n > $low     lists them; the body is the query
 //	  RETURN a, a.n
 //	params {low: 0}                    a map of Cypher literals

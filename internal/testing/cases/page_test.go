@@ -14,7 +14,7 @@ var (
 	named   = regexp.MustCompile("`([^`]+)`")
 )
 
-// TestPage holds docs/cypher.md against the cases: each part has a file that
+// TestPage holds the README of the cases against them: each part has a file that
 // shows it, each file named is there, and each case file is named.
 func TestPage(t *testing.T) {
 	root := filepath.Join("..", "..", "..")
@@ -37,7 +37,7 @@ func TestPage(t *testing.T) {
 			}
 		}
 	}
-	page := filepath.Join(root, "docs", "cypher.md")
+	page := filepath.Join(folder, "README.md")
 	text, err := os.ReadFile(page)
 	if err != nil {
 		t.Fatal(err)
