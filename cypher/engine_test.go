@@ -196,7 +196,8 @@ func TestPlans(t *testing.T) {
 		"EXPLAIN MATCH (a:P {i: 1})-->(b)-->(c) RETURN DISTINCT c":                              "NodeIndexSeek PruningVarExpand Distinct ProduceResults",
 		"EXPLAIN MATCH (a:P {i: 1})-[r]->(b) SET b.x = 1":                                       "NodeIndexSeek Expand(All) SetProperty EmptyResult ProduceResults",
 		"EXPLAIN MATCH (n:P) WHERE n.i > 3 SET n.i = 1":                                         "NodeIndexSeekByRange Filter Eager SetProperty EmptyResult ProduceResults",
-		"PROFILE MATCH (a:P {i: 1})-->(b:P) WHERE b.i < 11 RETURN b.i":                          "NodeIndexSeek:1 Expand(All):200 Filter:200 Filter:10 Projection:10 ProduceResults:10",
+		"PROFILE MATCH (a:P {i: 1})-->(b:P) WHERE b.i < 11 RETURN b.i":                          "NodeIndexSeek:1 Expand(All):10 Filter:10 Filter:10 Projection:10 ProduceResults:10",
+		"PROFILE MATCH (a:P {i: 1})-->(b:P) WHERE -b.i > -11 RETURN b.i":                        "NodeIndexSeek:1 Expand(All):200 Filter:200 Filter:10 Projection:10 ProduceResults:10",
 		"PROFILE MATCH (n:P) RETURN n.i % 2 AS k, count(*) AS c":                                "NodeByLabelScan:200 EagerAggregation:2 ProduceResults:2",
 		"EXPLAIN MATCH (a:P {i: 1}), (b:P {i: 2}) MATCH p = shortestPath((a)-[*]-(b)) RETURN p": "NodeIndexSeek NodeIndexSeek ShortestPath Projection ProduceResults",
 	} {
