@@ -254,7 +254,7 @@ func (p *planner) inShare(n *Node, c *Condition, count float64) float64 {
 func (p *planner) eitherShare(n *Node, c *Condition, count float64) float64 {
 	sum := 0.0
 	for i := range c.Either {
-		sum += p.keyShare(&Node{Must: n.Must, Conditions: c.Either[i : i+1]}, c.Either[i].Key, count)
+		sum += p.nodeShare(&Node{Must: n.Must, Conditions: c.Either[i : i+1]}, count)
 	}
 	return min(1, sum)
 }
