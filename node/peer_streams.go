@@ -57,10 +57,7 @@ func (n *Node) admitFeed(ctx context.Context, server string, group []byte) error
 	if string(group) == local.SystemGroup {
 		return n.local.Gate.Admit(ctx, server, peerauth.Joiners)
 	}
-	if err := n.local.Gate.Admit(ctx, server, peerauth.Members); err != nil {
-		return err
-	}
-	return n.admitSubscriber(ctx, server, string(group))
+	return n.local.Gate.Admit(ctx, server, peerauth.Members)
 }
 
 // admitRaft admits members, with two exceptions that Raft needs to make progress. A server in a group's configuration

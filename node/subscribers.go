@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"graticule/node/internal/local"
@@ -11,8 +10,6 @@ import (
 
 // placementLag is how long a refusal waits for the catalog: a subscriber may learn of its role before its source.
 const placementLag = time.Second
-
-var errNotPlaced = errors.New("the server has no replica of the database, or is outside its allowed regions")
 
 // mayFeed decides by the source's catalog, since the subscriber's may be older than its removal. The region is the one
 // that the subscriber announces now, which the catalog learns later.
@@ -43,21 +40,20 @@ func (n *Node) awaitMayFeed(ctx context.Context, server, database string, want b
 	}
 }
 
-func (n *Node) admitSubscriber(ctx context.Context, server, database string) error {
-	ctx, cancel := context.WithTimeout(ctx, placementLag)
-	defer cancel()
-	if !n.awaitMayFeed(ctx, server, database, true) {
-		return errNotPlaced
-	}
-	return nil
-}
-
-// whilePlaced ends the feed of a user database when its subscriber may no longer hold it.
+// whilePlaced serves the feed of a user database only to a subscriber that may hold it, and for as long as it may.
 func (n *Node) whilePlaced(serve transport.Handler) transport.Handler {
 	return func(ctx context.Context, header []byte, c transport.Conn) {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		if database := string(header); database != local.SystemGroup {
+			soon, stop := context.WithTimeout(ctx, placementLag)
+			defer stop()
+			if !n.awaitMayFeed(soon, c.Peer(), database, true) {
+				n.local.Log.Debug("refused a feed to a server without a replica", "database", database, "server", c.Peer())
+				c.Reset()
+				_ = c.Close()
+				return
+			}
 			go func() {
 				n.awaitMayFeed(ctx, c.Peer(), database, false)
 				cancel()

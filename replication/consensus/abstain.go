@@ -14,7 +14,7 @@ var errAbstains = errors.New("this member takes no part in elections until it ha
 // two quorums share two members, so that one of them still remembers, and abstaining would only cost the election.
 func (e *elector) abstains(server string) bool {
 	r := e.raft.Load()
-	if e.abstain == nil || r == nil || !e.abstain(server) {
+	if e.abstain == nil || r == nil {
 		return false
 	}
 	voters := 0
@@ -23,7 +23,7 @@ func (e *elector) abstains(server string) bool {
 			voters++
 		}
 	}
-	return voters%2 == 1 || voters == 0
+	return (voters%2 == 1 || voters == 0) && e.abstain(server)
 }
 
 // refusesVote reports whether a message asks for a vote from which this member abstains.
