@@ -67,7 +67,7 @@ type conn struct {
 	major, minor byte
 	login        func()
 	messageMax   atomic.Int64
-	messages     chan []byte               // read by watch, not yet handled
+	messages     chan []byte               // read by watch, not yet handled; made for the first watch
 	resets       atomic.Int64              // RESETs read but not yet answered
 	leaves       atomic.Pointer[time.Time] // from when on it takes no transactions; nil while the server stays
 	dismissed    atomic.Pointer[time.Time] // its turn in Dismiss
@@ -130,7 +130,7 @@ type stream struct {
 }
 
 func newConn(s *Server, nc net.Conn, br *bufio.Reader, major, minor byte, login func()) *conn {
-	c := &conn{server: s, net: nc, br: br, major: major, minor: minor, login: login, noops: noopInterval, messages: make(chan []byte, queueMax), results: map[int64]*stream{}, drained: make(chan struct{}, 1)}
+	c := &conn{server: s, net: nc, br: br, major: major, minor: minor, login: login, noops: noopInterval, results: map[int64]*stream{}, drained: make(chan struct{}, 1)}
 	c.life, c.abandon = context.WithCancelCause(context.Background())
 	c.messageMax.Store(loginMessageMax)
 	c.info = ConnInfo{ID: fmt.Sprintf("bolt-%d", s.ids.Add(1)), Client: nc.RemoteAddr().String(), Server: nc.LocalAddr().String(), Protocol: fmt.Sprintf("%d.%d", major, minor), Began: time.Now(), Kill: func() { nc.Close() }}

@@ -3,6 +3,7 @@ package bolt
 import (
 	"cmp"
 	"context"
+	"strings"
 	"time"
 
 	"graticule/graph"
@@ -343,6 +344,13 @@ func (c *conn) begin(ctx context.Context, m *graph.Map) error {
 	cfg, err := c.txConfig(m)
 	if err != nil {
 		return err
+	}
+	switch strings.ToUpper(textOf(m, "tx_type")) {
+	case "", "EXPLICIT":
+	case "IMPLICIT":
+		cfg.Implicit = true
+	default:
+		return invalid(`Illegal value for field "metadata": Illegal value for field "tx_type": Expected IMPLICIT or EXPLICIT`)
 	}
 	tx, err := c.session.Begin(ctx, cfg)
 	if err != nil {

@@ -125,6 +125,9 @@ func (c *conn) lookAfter() {
 	left := watchDelay - now.Sub(c.since)
 	if left <= 0 {
 		if !c.watched {
+			if c.messages == nil { // it would be a large part of an idle connection
+				c.messages = make(chan []byte, queueMax)
+			}
 			c.watched = true
 			go c.watch()
 		}
@@ -272,7 +275,7 @@ func (c *conn) readMessage(msg []byte) ([]byte, error) {
 			continue
 		}
 		if int64(len(msg)+n) > c.messageMax.Load() {
-			return msg, errors.New("a message is too large")
+			return c.oversize(n)
 		}
 		at := len(msg)
 		if at > 0 {
@@ -297,7 +300,10 @@ const msgRefused = 0x00
 // refuse passes over the rest of a message, n bytes of its chunk first, and gives
 // what stands for it.
 func (c *conn) refuse(n int, why error) ([]byte, error) {
-	for {
+	for left := skipMin + skipFactor*c.messageMax.Load(); ; left -= int64(n) {
+		if left < 0 {
+			return nil, errEndless
+		}
 		if _, err := c.br.Discard(n); err != nil {
 			return nil, err
 		}

@@ -22,6 +22,7 @@ const (
 	unauthenticatedMax = 1000             // connections that have not logged in, in all
 	queueMax           = 256              // messages read ahead of the one that runs
 	loginHeldMax       = 256 << 10        // bytes of them before login
+	readBuffer         = 4 << 10          // bytes that even an idle connection keeps; larger reads bypass it
 	writeTimeout       = 15 * time.Minute // for a client to take what it asked for
 )
 
@@ -31,7 +32,7 @@ type Config struct {
 	Agent      string      // "Neo4j/5.26.0"
 	TLS        *tls.Config // nil: plain only
 	TLSOnly    bool        // a client that does not use it is turned away
-	MessageMax int         // bytes of one message after login; default 64 MiB
+	MessageMax int         // bytes of one message after login; default 256 MiB
 	// Room tells whether so many bytes of a message can be taken; its error is the
 	// answer to the message. nil means that they always can.
 	Room func(bytes int64) error
@@ -68,7 +69,7 @@ type Server struct {
 // NewServer makes a server; Serve runs it.
 func NewServer(cfg Config) *Server {
 	if cfg.MessageMax == 0 {
-		cfg.MessageMax = 64 << 20
+		cfg.MessageMax = 256 << 20
 	}
 	if cfg.HandshakeTimeout == 0 {
 		cfg.HandshakeTimeout = 5 * time.Second
@@ -131,7 +132,7 @@ func (s *Server) open(nc net.Conn) {
 	login := s.pending.add(nc)
 	defer login()
 	_ = nc.SetDeadline(time.Now().Add(s.cfg.HandshakeTimeout))
-	br := bufio.NewReaderSize(nc, 16<<10)
+	br := bufio.NewReaderSize(nc, readBuffer)
 	head, err := br.Peek(4)
 	if err != nil {
 		return
@@ -140,7 +141,7 @@ func (s *Server) open(nc net.Conn) {
 	switch {
 	case head[0] == 0x16 && s.cfg.TLS != nil:
 		t := tls.Server(stream, s.cfg.TLS)
-		br = bufio.NewReaderSize(t, 16<<10)
+		br = bufio.NewReaderSize(t, readBuffer)
 		if head, err = br.Peek(4); err != nil {
 			return
 		}
@@ -182,7 +183,7 @@ func (s *Server) serveWebSocket(nc net.Conn, login func()) {
 		ws.SetReadLimit(int64(s.cfg.MessageMax))
 		stream := websocket.NetConn(context.Background(), ws, websocket.MessageBinary)
 		defer stream.Close()
-		s.serve(stream, bufio.NewReaderSize(stream, 16<<10), login)
+		s.serve(stream, bufio.NewReaderSize(stream, readBuffer), login)
 	})
 	server := &http.Server{Handler: h, ReadHeaderTimeout: s.cfg.HandshakeTimeout, ConnState: func(_ net.Conn, st http.ConnState) {
 		if st == http.StateClosed {

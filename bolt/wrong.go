@@ -80,7 +80,7 @@ var kinds = []struct {
 	field string
 	kind  graph.Kind
 	name  string
-}{{"db", graph.KindString, "string"}, {"imp_user", graph.KindString, "string"}, {"mode", graph.KindString, "string"}, {"tx_timeout", graph.KindInt, "long"}, {"tx_metadata", graph.KindMap, "dictionary"}}
+}{{"db", graph.KindString, "string"}, {"imp_user", graph.KindString, "string"}, {"mode", graph.KindString, "string"}, {"tx_type", graph.KindString, "string"}, {"tx_timeout", graph.KindInt, "long"}, {"tx_metadata", graph.KindMap, "dictionary"}}
 
 // checkKinds refuses fields of another kind: a timeout or a database that was passed
 // over in silence would be missed too late.

@@ -98,11 +98,7 @@ func (q *request) stream(ctx context.Context, w http.ResponseWriter, result bolt
 	if err != nil {
 		return nil, sum, err
 	}
-	kind := plain
-	if q.encoder.typed {
-		kind = typed
-	}
-	a = begun(w, kind)
+	a = begun(w, q.media)
 	fields, _ := json.Marshal(append([]string{}, result.Columns()...)) // [] and not null when there are none
 	a.key("data")
 	fmt.Fprintf(a.out, `{"fields":%s,"values":[`, fields)

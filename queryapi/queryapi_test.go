@@ -335,7 +335,7 @@ func TestTheTypeThatIsPreferred(t *testing.T) {
 	} {
 		r := httptest.NewRequest("POST", "/db/d/query/v2", nil)
 		r.Header.Set("Accept", accept)
-		if got := prefersTyped(r); got != want {
+		if got := negotiate(r) != plain; got != want {
 			t.Errorf("%q: typed is %v", accept, got)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"io"
 	"mime"
 	"net/http"
-	"strconv"
+	"slices"
 	"strings"
 	"time"
 
@@ -23,6 +23,7 @@ type body struct {
 	Parameters       json.RawMessage `json:"parameters"`
 	IncludeCounters  bool            `json:"includeCounters"`
 	AccessMode       string          `json:"accessMode"` // READ or WRITE
+	TxType           string          `json:"txType"`     // EXPLICIT or IMPLICIT
 	Bookmarks        []string        `json:"bookmarks"`
 	MaxExecutionTime int64           `json:"maxExecutionTime"` // seconds
 	ImpersonatedUser string          `json:"impersonatedUser"`
@@ -36,7 +37,8 @@ type request struct {
 	params    *graph.Map
 	cfg       bolt.TxConfig
 	counters  bool
-	maxRows   int64 // 0 for all
+	maxRows   int64  // 0 for all
+	media     string // of the answer
 	encoder   encoder
 }
 
@@ -59,14 +61,15 @@ func content(w http.ResponseWriter, r *http.Request) (b []byte, isTyped bool, er
 		return nil, false, fmt.Errorf("the request body cannot be read; it may hold at most %d bytes", bodyMax)
 	}
 	kind, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
-	if len(b) > 0 && kind != plain && kind != typed {
+	if len(b) > 0 && !slices.Contains(mediaTypes, kind) {
 		return nil, false, fmt.Errorf("the body's type is %q, not %s or %s", kind, plain, typed)
 	}
-	return b, kind == typed, nil
+	return b, kind != plain, nil
 }
 
 func read(w http.ResponseWriter, r *http.Request) (*request, error) {
-	out := &request{cfg: bolt.TxConfig{Database: r.PathValue("database")}, encoder: encoder{typed: prefersTyped(r)}}
+	out := &request{cfg: bolt.TxConfig{Database: r.PathValue("database")}, media: negotiate(r)}
+	out.encoder = encoder{typed: out.media != plain, vectors: out.media == typed11}
 	b, isTyped, err := content(w, r)
 	if err != nil || len(b) == 0 {
 		return out, err
@@ -98,6 +101,13 @@ func read(w http.ResponseWriter, r *http.Request) (*request, error) {
 	default:
 		return nil, fmt.Errorf("accessMode %q is neither READ nor WRITE", in.AccessMode)
 	}
+	switch strings.ToUpper(in.TxType) {
+	case "", "EXPLICIT":
+	case "IMPLICIT":
+		out.cfg.Implicit = true
+	default:
+		return nil, fmt.Errorf("txType %q is neither EXPLICIT nor IMPLICIT", in.TxType)
+	}
 	if in.MaxExecutionTime > 0 {
 		out.cfg.Timeout, out.cfg.HasTimeout = time.Duration(in.MaxExecutionTime)*time.Second, true
 	}
@@ -105,24 +115,4 @@ func read(w http.ResponseWriter, r *http.Request) (*request, error) {
 		return nil, fmt.Errorf("txMetadata: %w", err)
 	}
 	return out, nil
-}
-
-// prefersTyped tells whether the client would rather have typed values than plain
-// ones: what its Accept header gives more weight or, of equals, names first.
-func prefersTyped(r *http.Request) bool {
-	most, prefers := 0.0, false
-	for _, part := range strings.Split(r.Header.Get("Accept"), ",") {
-		kind, params, err := mime.ParseMediaType(strings.TrimSpace(part))
-		if err != nil || kind != plain && kind != typed {
-			continue
-		}
-		weight, err := strconv.ParseFloat(params["q"], 64)
-		if err != nil {
-			weight = 1
-		}
-		if weight > most {
-			most, prefers = weight, kind == typed
-		}
-	}
-	return prefers
 }

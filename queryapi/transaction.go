@@ -226,7 +226,7 @@ func (a *API) step(w http.ResponseWriter, r *http.Request, q *request, t *transa
 // within runs the statement of q, if it has one, in t. A failure ends t.
 func (a *API) within(w http.ResponseWriter, r *http.Request, q *request, t *transaction) (*answer, error) {
 	if q.statement == "" {
-		return begun(w, plain), nil
+		return begun(w, q.versioned()), nil
 	}
 	stop := context.AfterFunc(r.Context(), t.abandon) // a client that goes away ends it
 	defer stop()
@@ -271,7 +271,7 @@ func (a *API) commit(w http.ResponseWriter, r *http.Request, c *caller) error {
 		out.member("errors", []any{errorOf(a.backend.Failure(err))})
 	default:
 		if out == nil {
-			out = begun(w, plain)
+			out = begun(w, q.versioned())
 		}
 		out.member("bookmarks", marks(bookmark))
 	}

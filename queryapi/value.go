@@ -20,8 +20,9 @@ import (
 
 // encoder writes values as JSON.
 type encoder struct {
-	typed bool
-	ids   packstream.Options // makes element ids
+	typed   bool
+	vectors bool               // the typed form has them
+	ids     packstream.Options // makes element ids
 }
 
 var typeNames = map[graph.Kind]string{
@@ -38,6 +39,12 @@ func (e *encoder) value(dst []byte, v graph.Value) []byte {
 	name := typeNames[v.Kind()]
 	if v.Kind() == graph.KindDateTime && v.Zone().Name != "" {
 		name = "ZonedDateTime"
+	}
+	if v.Kind() == graph.KindVector && e.vectors {
+		return append(appendVector(append(dst, `{"$type":"Vector","_value":`...), v), '}')
+	}
+	if name == "" { // its value is its text
+		name = "Unsupported"
 	}
 	dst = append(append(append(dst, `{"$type":"`...), name...), `","_value":`...)
 	switch v.Kind() {
@@ -294,6 +301,9 @@ func decodeTyped(name string, v any) (graph.Value, error) {
 	case map[string]any:
 		if name == "Map" {
 			return decodeObject(x, true)
+		}
+		if name == "Vector" {
+			return decodeVector(x)
 		}
 	case json.Number:
 		if name == "Integer" || name == "Float" {
