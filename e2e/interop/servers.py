@@ -17,6 +17,7 @@ BINARY = os.environ.get("GRATICULE", str(ROOT / "bin/graticule"))
 JARS = os.environ.get("JARS", str(ROOT / "build/neo4j/lib"))
 PORT = int(os.environ.get("PORT", "27100"))
 NEO4J, GRATICULE = f"127.0.0.1:{PORT}", f"127.0.0.1:{PORT + 1}"
+SMALL_STORAGE = "db.tx_log.preallocate=false\nserver.memory.pagecache.size=256m\n"
 
 # Temporal values are compared as text: Python has no years before 1.
 PROPERTIES = """COLLECT { UNWIND keys(e) AS k RETURN [k, valueType(e[k]),
@@ -76,15 +77,14 @@ def same(what: str, got: list[Any], want: list[Any]) -> None:
 
 
 @contextlib.contextmanager
-def start(*jvm_options: str) -> Iterator[Servers]:
+def start(*jvm_options: str, neo4j_storage: str = SMALL_STORAGE) -> Iterator[Servers]:
     with contextlib.ExitStack() as stack:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
         log = stack.enter_context((folder / "log").open("w"))
         (folder / "neo4j.conf").write_text(
             f"server.bolt.enabled=true\nserver.bolt.listen_address={NEO4J}\nserver.bolt.advertised_address={NEO4J}\n"
             "dbms.security.auth_enabled=false\ndbms.usage_report.enabled=false\n"
-            "db.tx_log.preallocate=false\nserver.memory.pagecache.size=256m\n"
-            "internal.dbms.bolt.netty_server_shutdown_quiet_period=0\n"
+            f"{neo4j_storage}internal.dbms.bolt.netty_server_shutdown_quiet_period=0\n"
         )
         (folder / "graticule.conf").write_text(
             f"server.bolt.listen_address={GRATICULE}\nserver.http.listen_address=127.0.0.1:{PORT + 2}\n"
