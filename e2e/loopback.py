@@ -55,7 +55,11 @@ class Cluster:
         }.items():
             command += ["--set", f"{name}={value}"]
         with open(f"{self.folder.name}/{server}.log", "a") as log:
-            self.processes[server] = subprocess.Popen(command, stdout=log, stderr=subprocess.STDOUT)
+            self.processes[server] = subprocess.Popen(self.prefix(server) + command, stdout=log, stderr=subprocess.STDOUT)
+
+    def prefix(self, server):
+        """The command that a server is started through, if any."""
+        return []
 
     def restart(self, server):
         """Stops a server as a service manager does and starts it again; gives the seconds that the stop took."""

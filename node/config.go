@@ -111,6 +111,8 @@ type Config struct {
 	Analytics          Analytics      // limits of the gds.* procedures
 	ParallelWorkers    int            // that work on heavy reads, all together, each read's own among them; default one fewer than there are processors
 	TransactionTimeout time.Duration  // 0 means none
+	TransactionsMax    int            // open at once in one database; 0 or less means no limit
+	BoltMessageMax     int64          // bytes; default 256 MiB
 	BookmarkTimeout    time.Duration  // default 30 s
 	LockTimeout        time.Duration  // default 0: wait as long as the transaction may run
 	ImportDir          string         // the only folder LOAD CSV reads; "" turns it off
@@ -165,7 +167,7 @@ type LoginLimits struct {
 // MemoryLimits bound what queries may hold, in bytes; 0 means no limit for
 // Transaction, a share of Heap or else of the machine for Total, and spillDefault
 // for Spill, which is for temporary files.
-type MemoryLimits struct{ Transaction, Total, Heap, PageCache, Spill int64 }
+type MemoryLimits struct{ Transaction, Total, Heap, PageCache, Spill, Database int64 }
 
 // DiskLimits say, in bytes, below how much free space writes are refused
 // (default 128 MiB), and how much is kept in reserve for what is under way then

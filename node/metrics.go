@@ -41,6 +41,7 @@ var (
 	unopenedDesc     = describe("databases_failed", "Copies of databases that belong on this server and cannot be opened; SHOW DATABASES tells why.")
 	planHitsDesc     = describe("plan_cache_hits_total", "Statements whose plan was in the cache.")
 	planMissesDesc   = describe("plan_cache_misses_total", "Statements that were planned anew.")
+	queuedDesc       = describe("statements_queued", "Heavy statements that wait for a processor or memory.", "database")
 	waitingDesc      = describe("transactions_waiting", "Transactions that wait for a lock of another one on this server.", "database")
 	inFlightDesc     = describe("commits_in_flight", "Commits that this leader has put into the log and that no majority has yet.", "database")
 	leaderSilentDesc = describe("leader_silence_seconds", "Time since this primary last heard from the leader of the database; 0 on the leader.", "database")
@@ -101,7 +102,9 @@ func (s stateCollector) Collect(out chan<- prometheus.Metric) {
 		names[d.Def.ID] = d.Def.Name
 	}
 	gauge(unopenedDesc, float64(n.replicas.FailedCount()))
+	queued := n.sessions.Admission.Waiting()
 	for _, d := range open {
+		gauge(queuedDesc, float64(queued[d.Def.Name]), d.Def.Name)
 		gauge(appliedDesc, float64(d.Store.Applied().Index), d.Def.Name)
 		copying := d.Copying()
 		gauge(copyingDesc, truth(copying.Active), d.Def.Name)

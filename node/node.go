@@ -333,7 +333,7 @@ func (n *Node) openBolt(group *errgroup.Group) (func(), error) {
 		state, _ := n.local.Catalog.State()
 		return state.Together() || n.sessions.Proxies()
 	}
-	s := bolt.NewServer(bolt.Config{Backend: n.sessions.Backend(), Agent: "Neo4j/" + local.Neo4jVersion, TLS: n.boltTLS.config(), TLSOnly: n.cfg.TLSOnly, Room: n.sessions.Memory.Room, Together: together, FailoverTimeout: n.sessions.FailoverTimeout, Evicted: n.http.Quorum.Evicted, Logger: n.local.Log})
+	s := bolt.NewServer(bolt.Config{Backend: n.sessions.Backend(), Agent: "Neo4j/" + local.Neo4jVersion, TLS: n.boltTLS.config(), TLSOnly: n.cfg.TLSOnly, MessageMax: int(n.cfg.BoltMessageMax), Room: n.sessions.Memory.Room, Together: together, FailoverTimeout: n.sessions.FailoverTimeout, Evicted: n.http.Quorum.Evicted, Logger: n.local.Log})
 	n.bolt = s
 	n.sessions.Routed.Start()
 	group.Go(func() error { return s.Serve(l) })

@@ -123,6 +123,7 @@ func (n *Node) wire() {
 			TimeZone:        cfg.TimeZone,
 			NoAuth:          cfg.NoAuth,
 			ParallelWorkers: cfg.ParallelWorkers,
+			DatabaseMemory:  cfg.Memory.Database,
 			Region:          cfg.Region,
 		},
 		Routing: func() *routing.Config { return &n.now().Routing },
@@ -137,6 +138,7 @@ func (n *Node) wire() {
 					Parameters: cfg.QueryLog.Parameters, Threshold: cfg.QueryLog.Threshold,
 				},
 				TransactionTimeout: cfg.TransactionTimeout,
+				TransactionsMax:    cfg.TransactionsMax,
 			}
 		},
 	}

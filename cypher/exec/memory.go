@@ -21,6 +21,8 @@ type MemoryPool struct {
 	// Heap is how many bytes all objects of the process may take, garbage left
 	// out, before a transaction that asks for more is refused; 0 means no limit.
 	Heap int64
+	// Parent makes this the pool of one database. What it counts also counts there, and Heap is not used.
+	Parent *MemoryPool
 
 	used   atomic.Int64
 	mu     sync.Mutex
@@ -45,9 +47,13 @@ const (
 func (p *MemoryPool) Take(n int64) error {
 	if total := p.used.Add(n); p.Limit > 0 && total > p.Limit {
 		p.used.Add(-n)
-		return outOfMemory(n, p.Limit, total-n, "dbms.memory.transaction.total.max")
+		return p.exceeded(n, total-n)
 	}
-	if err := p.Room(n); err != nil {
+	take := p.room
+	if p.Parent != nil {
+		take = p.Parent.Take
+	}
+	if err := take(n); err != nil {
 		p.used.Add(-n)
 		return err
 	}
@@ -55,7 +61,18 @@ func (p *MemoryPool) Take(n int64) error {
 }
 
 // Give takes back what Take counted.
-func (p *MemoryPool) Give(n int64) { p.used.Add(-n) }
+func (p *MemoryPool) Give(n int64) {
+	for ; p != nil; p = p.Parent {
+		p.used.Add(-n)
+	}
+}
+
+func (p *MemoryPool) exceeded(more, used int64) error {
+	if p.Parent != nil {
+		return shortage(more, p.Limit, used, "db.memory.transaction.total.max")
+	}
+	return shortage(more, p.Limit, used, "dbms.memory.transaction.total.max")
+}
 
 // heapBytes gives the bytes of all objects, garbage not yet collected included.
 func heapBytes() int64 {
@@ -65,10 +82,41 @@ func heapBytes() int64 {
 }
 
 // Room tells whether the process can make n bytes more. Before it says no it
-// has the garbage collected and the caches shrunk.
+// has the garbage collected and the caches shrunk, and waits for passing needs.
 func (p *MemoryPool) Room(n int64) error {
+	err := p.room(n)
+	if err != nil && p.awaitRoom(n) {
+		return p.room(n)
+	}
+	return err
+}
+
+// drainTimeout bounds awaitRoom.
+const drainTimeout = 2 * time.Second
+
+// awaitRoom waits for a heap that is full although transactions keep little of it. Earlier commits fill it then, on
+// their way through the log into the store, and a writer should be slowed down rather than refused.
+func (p *MemoryPool) awaitRoom(n int64) bool {
+	if p.Limit > 0 && p.used.Load()+n > p.Limit {
+		return false
+	}
+	if p.Parent != nil {
+		return p.Parent.awaitRoom(n)
+	}
+	for began := time.Now(); p.used.Load()+n < p.Heap/4 && time.Since(began) < drainTimeout; {
+		if time.Sleep(sweepPause); p.room(n) == nil {
+			return true
+		}
+	}
+	return false
+}
+
+func (p *MemoryPool) room(n int64) error {
 	if p.Limit > 0 && n > p.Limit {
-		return outOfMemory(n, p.Limit, p.used.Load(), "dbms.memory.transaction.total.max")
+		return p.exceeded(n, p.used.Load())
+	}
+	if p.Parent != nil {
+		return p.Parent.room(n)
 	}
 	if p.Heap == 0 || heapBytes()+n <= p.Heap {
 		return nil
@@ -89,7 +137,7 @@ func (p *MemoryPool) Room(n int64) error {
 	if heap+n <= p.Heap {
 		return nil
 	}
-	return outOfMemory(n, p.Heap, heap, "The heap of the server")
+	return shortage(n, p.Heap, heap, "The heap of the server")
 }
 
 // Account counts what one transaction keeps: rows of its statements and what it
@@ -116,12 +164,16 @@ func (a *Account) Take(n int64) error {
 	}
 	if a.Pool != nil && a.used+n > a.reserved {
 		more := a.used + n - a.reserved + min(memoryChunk, a.used+n) // small ones take little beside
-		if err := a.Pool.Take(more); err != nil && (a.used+n > smallAccount || a.Pool.full()) {
+		err := a.Pool.Take(more)
+		if err != nil && a.used+n > smallAccount && a.Pool.awaitRoom(more) {
+			err = a.Pool.Take(more)
+		}
+		if err != nil && (a.used+n > smallAccount || a.Pool.full()) {
 			return err
 		} else if err == nil {
 			a.reserved += more
 		} else {
-			a.Pool.used.Add(more)
+			a.Pool.Give(-more)
 			a.reserved += more
 		}
 	}
@@ -131,7 +183,12 @@ func (a *Account) Take(n int64) error {
 
 // full tells whether even small accounts find no room: there is no eighth of the
 // heap's limit left between it and the memory there is.
-func (p *MemoryPool) full() bool { return p.Heap > 0 && heapBytes() > p.Heap+p.Heap/8 }
+func (p *MemoryPool) full() bool {
+	if p.Parent != nil {
+		return p.Parent.full()
+	}
+	return p.Heap > 0 && heapBytes() > p.Heap+p.Heap/8
+}
 
 // Give takes n bytes back.
 func (a *Account) Give(n int64) {
@@ -215,7 +272,20 @@ func (s *sharedAccount) give(n int64) {
 // errMemory is what errors.Is finds in an error of no room.
 var errMemory = errors.New("no memory is left for this")
 
-type memoryError struct{ told *status.Error }
+type memoryError struct {
+	told   *status.Error
+	shared bool // other transactions count against the limit too
+}
+
+// SharedMemoryShort reports whether err is about memory that other transactions may be holding.
+func SharedMemoryShort(err error) bool {
+	var e memoryError
+	return errors.As(err, &e) && e.shared
+}
+
+func shortage(more, limit, used int64, setting string) error {
+	return memoryError{told: status.As(outOfMemory(more, limit, used, setting)), shared: more <= limit}
+}
 
 // Error gives what the client is told.
 func (e memoryError) Error() string { return e.told.Error() }
@@ -227,7 +297,7 @@ func (memoryError) Is(target error) bool { return target == errMemory }
 func (e memoryError) Unwrap() error { return e.told }
 
 func outOfMemory(more, limit, used int64, setting string) error {
-	return memoryError{status.New(status.MemoryPoolOutOfMemory, "50N42", "The allocation of an extra %s would use more than the limit %s. Currently using %s. %s threshold reached", mebibytes(more), mebibytes(limit), mebibytes(used), setting)}
+	return memoryError{told: status.New(status.MemoryPoolOutOfMemory, "50N42", "The allocation of an extra %s would use more than the limit %s. Currently using %s. %s threshold reached", mebibytes(more), mebibytes(limit), mebibytes(used), setting)}
 }
 
 // Excess gives the error of a statement that a panic has ended because of a list or map

@@ -33,8 +33,10 @@ func (a *Account) share() int64 {
 	if a.Limit > 0 {
 		least = a.Limit / 3
 	}
-	if a.Pool != nil && a.Pool.Limit > 0 {
-		least = min(least, a.Pool.Limit/4)
+	for p := a.Pool; p != nil; p = p.Parent {
+		if p.Limit > 0 {
+			least = min(least, p.Limit/4)
+		}
 	}
 	return least
 }

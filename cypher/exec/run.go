@@ -32,6 +32,14 @@ type Environment struct {
 	Account *Account    // of the transaction; nil: nothing is counted
 	Disk    *spill.Disk // for rows that do not fit; nil: none are written
 	Workers *Workers    // that may help; nil: there are none
+
+	Scheduler Scheduler // nil: the run never waits for its turn
+}
+
+// Scheduler hears at short intervals that a run is at work, and may make it wait. Concurrent inner transactions call it
+// at the same time.
+type Scheduler interface {
+	Checkpoint(keptBytes int64) error
 }
 
 // Host is the transaction that a run is part of.
@@ -148,6 +156,7 @@ type run struct {
 	keyList    graph.Value
 	props      []graph.Property
 	ticks      int
+	checks     int
 	width      int                              // slots of a frame
 	depth      int                              // of statements that procedures run
 	prepare    func(text string) (*Plan, error) // compiles those
@@ -181,6 +190,10 @@ func (r *run) alive() error {
 func (r *run) check() error {
 	if r.helps {
 		r.giveWay()
+	} else if r.checks++; r.checks&7 == 0 && r.env.Scheduler != nil {
+		if err := r.env.Scheduler.Checkpoint(r.account.Used()); err != nil {
+			return err
+		}
 	}
 	select {
 	case <-r.done:

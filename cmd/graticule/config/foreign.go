@@ -64,8 +64,8 @@ var foreignGroups = []foreignGroup{
 		db.logs.query.*=false|OFF dbms.logs.query.*=false|OFF dbms.logs.http.enabled=false`},
 	{slog.LevelWarn, "Metrics are served to Prometheus: see server.metrics.prometheus.enabled.", `
 		server.metrics.*=false metrics.*=false server.metrics.enabled=true`},
-	{slog.LevelWarn, "Limit transactions with dbms.memory.transaction.total.max and db.transaction.timeout.", `
-		*.transaction.concurrent.maximum=0 db.memory.transaction.total.max=0|0B`},
+	{slog.LevelWarn, "Use db.transaction.concurrent.maximum.", `
+		dbms.transaction.concurrent.maximum=0`},
 	{slog.LevelWarn, "Use ALTER DATABASE … SET DEFAULT LANGUAGE CYPHER 25.", `
 		db.query.default_language=CYPHER_5`},
 	{slog.LevelWarn, "Choose the analyzer in the OPTIONS of each index.", `

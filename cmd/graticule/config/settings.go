@@ -113,6 +113,9 @@ func generalSettings() []setting {
 		{"db.logs.query.threshold", "0s", "Shortest duration of a logged statement.", duration(func(c *node.Config) *time.Duration { return &c.QueryLog.Threshold }).whileRunning()},
 		{"db.logs.query.parameter_logging_enabled", "true", "Whether logged statements include their parameters.", boolean(func(c *node.Config) *bool { return &c.QueryLog.Parameters }).whileRunning()},
 		{"db.memory.transaction.max", "0", "Most memory one transaction may use; 0 means no limit.", size(func(c *node.Config) *int64 { return &c.Memory.Transaction }).whileRunning()},
+		{"db.memory.transaction.total.max", "0", "Most memory the transactions of one database may use together; 0 means no limit.", size(func(c *node.Config) *int64 { return &c.Memory.Database })},
+		{"db.transaction.concurrent.maximum", "0", "Most open transactions of one database on this server; 0 means no limit.", atLeast(0, func(c *node.Config) *int { return &c.TransactionsMax }).whileRunning()},
+		{"server.bolt.max_message_size", "256m", "Largest Bolt message that a client may send, from 1m to 1g.", kind{valid: aSize, read: boltMessageSize}},
 		{"dbms.memory.transaction.total.max", "0", "Most memory all transactions may use together; 0 means a share of the machine.", size(func(c *node.Config) *int64 { return &c.Memory.Total })},
 		{"server.memory.heap.max_size", "0", "Memory besides the page cache. Transactions may use 70 % of it together when dbms.memory.transaction.total.max is not set; 0 means a share of the machine.", size(func(c *node.Config) *int64 { return &c.Memory.Heap })},
 		{"server.cypher.parallel.worker_limit", "-1", "Workers of all parallel reads together; 0 means one per core, a negative value that many fewer, and 1 no parallelism.", kind{valid: aNumber, read: workers}},
@@ -243,6 +246,13 @@ func atLeast(least int, field func(*node.Config) *int) kind {
 		}
 		return err
 	}}
+}
+
+func boltMessageSize(c *node.Config, v string) (err error) {
+	if c.BoltMessageMax, err = parseSize(v); err == nil && (c.BoltMessageMax < 1<<20 || c.BoltMessageMax > 1<<30) {
+		err = fmt.Errorf("%q is not between 1m and 1g", v)
+	}
+	return err
 }
 
 // lockTime reads how long a user is locked out; 0 becomes -1, as in atLeast.

@@ -57,6 +57,7 @@ var places = []place{
 	{"node/internal/peerauth", 6, 0},
 	{"node/internal/clusterkey", 6, 0},
 	{"node/internal/querystats", 6, 0},
+	{"node/internal/admission", 6, 0},
 	{"node/internal/redact", 6, 0},
 	{"node/internal/diagnostics", 6, 0},
 	{"node/internal/readiness", 6, 0},

@@ -90,6 +90,9 @@ func TestStatus(t *testing.T) {
 	s.waits = []graphstore.Wait{{Transaction: tx.Number(), Lock: graphstore.Lock{Transaction: 9}}}
 	expect("Blocked by neo4j-transaction-9")
 	s.waits = nil
+	admitted := tx.Queued()
+	expect("Queued")
+	admitted(nil)
 	statement.End(1, nil)
 	expect("Idle")
 	_ = tx.Commit(t.Context(), func(context.Context) error { expect("Committing"); return nil })

@@ -31,7 +31,9 @@ func (s *Statement) logEnd(took time.Duration, rows int64, err error) {
 	if err != nil {
 		outcome = append(outcome, "error", failure.Of(err).Code)
 	}
-	if t.Sampled() {
+	if t.trace.id != "" {
+		outcome = append(outcome, "trace_id", t.trace.id)
+	} else if t.Sampled() {
 		outcome = append(outcome, "trace_id", t.trace.root.TraceID())
 	}
 	s.log("query", outcome...)

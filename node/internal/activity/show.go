@@ -93,6 +93,10 @@ func (t *Transaction) view() view {
 			v.details = (*progress)()
 		}
 	}
+	if since := t.queued.Load(); since != nil && v.status == "Running" {
+		v.status, v.queryStatus, v.waited = "Queued", "waiting", duration(time.Since(*since))
+		v.details = "It waits for a processor or memory that other heavy statements use."
+	}
 	if t.committing.Load() {
 		v.details = "Its commit waits for the leader and a majority of the primaries."
 	}
@@ -166,6 +170,8 @@ func (tr *Tracker) Summaries(visible func(database, user string) bool) []Summary
 			sum.Status = "Routed to " + *server
 		case blocked:
 			sum.Status = "Blocked by " + ID(database, wait.Lock.Transaction)
+		case t.queued.Load() != nil:
+			sum.Status = "Queued"
 		case t.committing.Load():
 			sum.Status = "Committing"
 		case idle:

@@ -19,7 +19,8 @@ const pollLimit = 3 * time.Second
 // trace is the root span of a transaction. If that is not sampled, it notes enough to make a trace afterwards, should
 // the transaction turn out slow or fail.
 type trace struct {
-	root                 telemetry.Span
+	root                 telemetry.Span // never changes: the confirmation of a read may outlive the transaction
+	id                   string         // of the trace, once the transaction has ended
 	traceparent          string
 	subject              *cypher.Prepared // the first statement, or an administration command
 	commitFrom, commitTo time.Duration    // since the start
@@ -73,19 +74,20 @@ func (t *Transaction) spanName() string {
 func (t *Transaction) hidden() bool { return t.trace.poll && time.Since(t.started) < pollLimit }
 
 func (t *Transaction) endTrace(err error) {
-	tr := &t.trace
+	tr, span := &t.trace, t.trace.root
 	if t.request.Client.Origin == Direct {
-		if !tr.root.Sampled() && !t.hidden() {
-			tr.root = t.tracker.Server.Traces.Retain(t.spanName(), tr.traceparent, t.started, err != nil)
+		if !span.Sampled() && !t.hidden() {
+			span = t.tracker.Server.Traces.Retain(t.spanName(), tr.traceparent, t.started, err != nil)
 			if tr.commitTo > 0 {
-				tr.root.Phase("tx.commit", t.started.Add(tr.commitFrom), t.started.Add(tr.commitTo))
+				span.Phase("tx.commit", t.started.Add(tr.commitFrom), t.started.Add(tr.commitTo))
 			}
 		}
-		if tr.root.Sampled() {
-			t.describe(tr.root)
+		if span.Sampled() {
+			t.describe(span)
+			tr.id = span.TraceID()
 		}
 	}
-	tr.root.End(err)
+	span.End(err)
 }
 
 func (t *Transaction) describe(span telemetry.Span) {

@@ -64,6 +64,7 @@ type Transaction struct {
 	statement  atomic.Pointer[Statement] // the latest
 	routedTo   atomic.Pointer[string]
 	committing atomic.Bool
+	queued     atomic.Pointer[time.Time] // since when it waits for admission
 }
 
 // Start begins the record. The transaction must run in the returned context, which carries its trace.
@@ -151,6 +152,18 @@ func (t *Transaction) RouteTo(server string) {
 	}
 	t.routedTo.Store(&server)
 	t.trace.root.Text("graticule.routed_to", server)
+}
+
+// Queued records a wait for admission, until done is called.
+func (t *Transaction) Queued() (done func(error)) {
+	since := time.Now()
+	t.queued.Store(&since)
+	_, wait := t.Wait(observe.ForAdmission)
+	return func(err error) {
+		t.queued.Store(nil)
+		wait.End(err)
+		t.tracker.Server.Metrics.Admission.WithLabelValues(t.request.Database).Observe(time.Since(since).Seconds())
+	}
 }
 
 // Rerun counts a run that a conflict has made necessary.

@@ -21,6 +21,7 @@ type Metrics struct {
 	Statements *prometheus.HistogramVec
 	commits    *prometheus.HistogramVec
 	refusals   *prometheus.CounterVec
+	Admission  *prometheus.HistogramVec
 	Reruns     *prometheus.CounterVec
 	Failures   *prometheus.CounterVec
 	Logins     prometheus.Counter
@@ -51,6 +52,10 @@ func NewMetrics() Metrics {
 		refusals: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "graticule_commit_failures_total", Help: "Commits of clients of this server that were refused or whose outcome is unknown, by status code; Outdated ones met a newer commit, and most of them run again.",
 		}, []string{"database", "code"}),
+		Admission: prometheus.NewHistogramVec(prometheus.HistogramOpts{
+			Name: "graticule_admission_wait_seconds", Help: "Waits of heavy statements for a processor or memory.",
+			Buckets: []float64{.01, .05, .1, .5, 1, 2, 5, 10, 30, 60},
+		}, []string{"database"}),
 		Reruns: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "graticule_transaction_reruns_total", Help: "Transactions that this server has run again by itself because of a newer commit, each time.",
 		}, []string{"database"}),
@@ -111,6 +116,7 @@ func (m *Metrics) Forget(database string) {
 	m.commits.DeletePartialMatch(of)
 	m.refusals.DeletePartialMatch(of)
 	m.Reruns.DeletePartialMatch(of)
+	m.Admission.DeletePartialMatch(of)
 	m.Checked.DeletePartialMatch(of)
 	m.CheckedAt.DeletePartialMatch(of)
 	m.Backups.DeletePartialMatch(of)
@@ -120,7 +126,7 @@ func (m *Metrics) Forget(database string) {
 // Registry returns a registry of these metrics, those of the Go runtime, and the given collectors.
 func (m *Metrics) Registry(more ...prometheus.Collector) *prometheus.Registry {
 	r := prometheus.NewRegistry()
-	r.MustRegister(m.Statements, m.commits, m.refusals, m.Reruns, m.Failures, m.Logins, m.Routed, m.Syncs, m.Backups, m.Checked, m.CheckedAt, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	r.MustRegister(m.Statements, m.commits, m.refusals, m.Reruns, m.Admission, m.Failures, m.Logins, m.Routed, m.Syncs, m.Backups, m.Checked, m.CheckedAt, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	for _, rebuilt := range []string{"file", "pages", "store"} { // so that the first damage is an increase
 		m.Damage.WithLabelValues(rebuilt)
 	}

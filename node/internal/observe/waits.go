@@ -13,12 +13,13 @@ import (
 
 // What a transaction may wait for, as its trace and the log of statements tell.
 const (
-	ForCopy   = "copy"   // to apply what a bookmark, the transaction's own commit or the leader names
-	ForLeader = "leader" // to tell what is committed, or that it still leads
-	ForLock   = "lock"   // of another writer on this server
-	ForTurn   = "turn"   // among the statements that write the same
-	ForStart  = "start"  // of the copy: it lacks what it had before the server was started
-	ForCommit = "commit" // to be in the log of a majority; the log of statements alone has it
+	ForCopy      = "copy"      // to apply what a bookmark, the transaction's own commit or the leader names
+	ForLeader    = "leader"    // to tell what is committed, or that it still leads
+	ForLock      = "lock"      // of another writer on this server
+	ForTurn      = "turn"      // among the statements that write the same
+	ForAdmission = "admission" // among heavy statements
+	ForStart     = "start"     // of the copy: it lacks what it had before the server was started
+	ForCommit    = "commit"    // to be in the log of a majority; the log of statements alone has it
 )
 
 // Waited sums up what the statements of a transaction waited for, for their log.

@@ -71,6 +71,7 @@ type Config struct {
 	Imports         exec.Imports
 	ReadOnly        func(database string) bool
 	TimeZone        *time.Location
+	DatabaseMemory  int64
 	NoAuth          bool
 	ParallelWorkers int
 	Region          string
@@ -82,5 +83,6 @@ type Dynamic struct {
 	LockTimeout        time.Duration
 	MemoryTransaction  int64
 	QueryLog           activity.QueryLog
+	TransactionsMax    int
 	TransactionTimeout time.Duration
 }

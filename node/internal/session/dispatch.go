@@ -66,15 +66,16 @@ func (t *transaction) mustPin() bool {
 var errOtherServer = errors.New("the transaction is bound to another server")
 
 // dispatch chooses the participant for a statement and starts the statement there.
-func (t *transaction) dispatch(s txn.Statement) (txn.Result, error) {
+func (r *result) dispatch() (txn.Result, error) {
+	t, s := r.tx, r.statement
 	m, def := t.session.m, t.scope.Database
 	if def.ID == local.SystemGroup {
 		return t.system.Run(s)
 	}
 	needs := gds.NeedsOf(s.Calls(), s.Params)
-	s.Linearizable = needs.Projects
+	r.statement.Linearizable = needs.Projects
 	if t.session.client.Origin != activity.Direct { // work for another server takes no second hop
-		return t.local.Run(s)
+		return r.runLocal()
 	}
 	required := "" // the server that has the statement's projected graphs
 	if needs.Any() {
@@ -89,25 +90,26 @@ func (t *transaction) dispatch(s txn.Statement) (txn.Result, error) {
 	case required != "" && t.pinned && def.Role(required) != "secondary":
 		return nil, t.noExecutor(nil)
 	case required != "" && t.server == "":
-		return t.bind([]string{required}, s)
+		return r.bind([]string{required})
 	case required != "" && required != t.server:
 		return nil, errOtherServer
 	case t.remote != nil:
 		return t.runRemote(s)
 	case t.local == nil:
-		return t.bind(t.executors(), s)
+		return r.bind(t.executors())
 	}
 	t.server = m.ID
-	return t.local.Run(s)
+	return r.runLocal()
 }
 
 // bind runs the transaction's first statement on the first of servers that takes it.
-func (t *transaction) bind(servers []string, s txn.Statement) (txn.Result, error) {
+func (r *result) bind(servers []string) (txn.Result, error) {
+	t := r.tx
 	self := t.session.m.ID
 	var refusal error
 	for i, id := range servers {
 		if t.server = id; id == self {
-			return t.bindHere(s)
+			return r.bindHere()
 		}
 		if err := t.mayProxy(); err != nil {
 			if slices.Contains(servers, self) {
@@ -116,9 +118,9 @@ func (t *transaction) bind(servers []string, s txn.Statement) (txn.Result, error
 			return nil, err
 		}
 		if refusal = t.connect(id, i == len(servers)-1); refusal == nil {
-			var r txn.Result
-			if r, refusal = t.runRemote(s); !errors.Is(refusal, proxy.ErrNotStarted) {
-				return r, refusal
+			var rows txn.Result
+			if rows, refusal = t.runRemote(r.statement); !errors.Is(refusal, proxy.ErrNotStarted) {
+				return rows, refusal
 			}
 		}
 		t.remote = nil
@@ -130,17 +132,17 @@ func (t *transaction) bind(servers []string, s txn.Statement) (txn.Result, error
 	return nil, t.noExecutor(refusal)
 }
 
-func (t *transaction) bindHere(s txn.Statement) (txn.Result, error) {
-	if t.local == nil {
-		r := t.session.m.Replicas.Get(t.scope.Database.ID)
-		if r == nil {
+func (r *result) bindHere() (txn.Result, error) {
+	if t := r.tx; t.local == nil {
+		own := t.session.m.Replicas.Get(t.scope.Database.ID)
+		if own == nil {
 			return nil, notHosted(t.Database())
 		}
-		if err := t.attach(r); err != nil {
+		if err := t.attach(own); err != nil {
 			return nil, err
 		}
 	}
-	return t.local.Run(s)
+	return r.runLocal()
 }
 
 // noExecutor is the error of a transaction that no server took; refusal is that of the last one, if any was asked.

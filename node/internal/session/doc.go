@@ -1,7 +1,7 @@
 // Package session implements bolt.Backend for Bolt and HTTP clients: logins, routing tables and transactions.
 //
 // Every statement takes the same steps, in pipeline.go: prepare, begin if it is an auto-commit one, authorize, choose
-// the participant, run and finish. Package txn has the participants and the states of a transaction, and package
+// the participant, admit, run and finish. Package txn has the participants and the states of a transaction, and package
 // activity records them. Work for other servers enters the same pipeline, from executor.go and forward.go.
 //
 // A session and its transactions belong to the goroutine of their connection.

@@ -13,6 +13,7 @@ import (
 	"graticule/graphstore"
 	"graticule/internal/spill"
 	"graticule/node/internal/activity"
+	"graticule/node/internal/admission"
 	"graticule/node/internal/failure"
 	"graticule/node/internal/gdshost"
 	"graticule/node/internal/proxy"
@@ -26,6 +27,7 @@ type Manager struct {
 	Engine    *cypher.Engine
 	Analytics *gdshost.Host
 	Activity  activity.Tracker
+	Admission admission.Controller
 	Memory    exec.MemoryPool
 	Disk      spill.Disk    // for rows that do not fit into memory
 	Routed    proxy.Streams // transactions that run here for clients of other servers
@@ -42,6 +44,9 @@ type Manager struct {
 func (m *Manager) Init() {
 	m.emptyStore = sync.OnceValues(graphstore.OpenMemory)
 	m.Activity.Server, m.Activity.LockTables = m.Resources, m.lockTables
+	// Half of the memory is for estimates that prove too low, and for light statements.
+	m.Admission.Slots, m.Admission.Memory = runtime.GOMAXPROCS(0), m.Memory.Limit/2
+	m.Admission.DatabaseMemory = m.Config.DatabaseMemory / 2
 	workers := m.Config.ParallelWorkers
 	if workers == 0 {
 		workers = runtime.GOMAXPROCS(0) - 1

@@ -2,9 +2,11 @@ package session
 
 import (
 	"context"
+	"sync/atomic"
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"graticule/cypher/exec"
 	"graticule/node/internal/replica"
 	"graticule/node/internal/txn"
 	"graticule/replication"
@@ -16,6 +18,7 @@ type participants struct {
 	system  txn.System
 	local   *txn.Local       // nil on system, and if another server should run the transaction
 	replica *replica.Replica // of local
+	hosted  *hosted          // of local
 	remote  *txn.Remote
 
 	server string // id of the one it is bound to; "" until then
@@ -61,6 +64,7 @@ func (p *participants) rollback(cause error) {
 	}
 	if p.local != nil {
 		p.local.Rollback(cause)
+		p.hosted.open.Add(-1)
 	}
 }
 
@@ -73,8 +77,13 @@ func (t *transaction) attach(r *replica.Replica) error {
 	if err := t.awaitFresh(&h.Database); err != nil {
 		return err
 	}
+	if err := h.enter(t.session.m.Dynamic().TransactionsMax); err != nil {
+		return err
+	}
 	t.record.SetLatency(h.latency)
-	t.replica, t.local = r, txn.NewLocal(&t.scope, &h.Database)
+	t.scope.Memory.Close() // what statements about the server have left belongs to the server's pool
+	t.scope.Memory.Pool = h.memory
+	t.replica, t.hosted, t.local = r, h, txn.NewLocal(&t.scope, &h.Database)
 	return nil
 }
 
@@ -82,6 +91,8 @@ func (t *transaction) attach(r *replica.Replica) error {
 type hosted struct {
 	txn.Database
 	latency prometheus.Observer
+	memory  *exec.MemoryPool
+	open    atomic.Int64 // transactions
 }
 
 func (m *Manager) hostedOn(r *replica.Replica) *hosted {
@@ -91,6 +102,10 @@ func (m *Manager) hostedOn(r *replica.Replica) *hosted {
 	h := &hosted{
 		Database: txn.Database{Store: r.Store, IDs: r.IDs, Replica: replicaLink{r, m}, Life: r.Life},
 		latency:  m.Metrics.Statements.WithLabelValues(r.Def.Name),
+	}
+	m.Metrics.Admission.WithLabelValues(r.Def.Name) // so that the first wait is an increase
+	if h.memory = &m.Memory; m.Config.DatabaseMemory > 0 {
+		h.memory = &exec.MemoryPool{Limit: m.Config.DatabaseMemory, Parent: &m.Memory}
 	}
 	if r.Group != nil {
 		h.Raft = r.Group

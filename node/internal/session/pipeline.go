@@ -7,14 +7,15 @@ import (
 	"graticule/bolt"
 	"graticule/graph"
 	"graticule/node/internal/activity"
+	"graticule/node/internal/admission"
 	"graticule/node/internal/txn"
 )
 
 // Run implements bolt.Transaction, and runs auto-commit statements too.
 func (t *transaction) Run(ctx context.Context, text string, params *graph.Map) (bolt.Result, error) {
-	r := &result{tx: t}
+	r := &result{tx: t, statement: txn.Statement{Text: text, Params: params}}
 	r.record.Start(&t.record, text, params)
-	err := r.start(txn.Statement{Text: text, Params: params})
+	err := r.start()
 	if errors.Is(err, errOtherServer) {
 		r.record.Delegate()
 		return t.runDetached(text, params)
@@ -27,42 +28,51 @@ func (t *transaction) Run(ctx context.Context, text string, params *graph.Map) (
 
 // result is a statement on its way through the pipeline, and then the bolt.Result of its rows.
 type result struct {
-	tx       *transaction
-	record   activity.Statement
-	rows     txn.Result
-	buffered txn.Buffered // rows, if they are
-	finished bool
-	bookmark string // of an auto-commit statement
+	tx           *transaction
+	statement    txn.Statement
+	record       activity.Statement
+	ticket       admission.Ticket
+	rows         txn.Result
+	buffered     txn.Buffered // rows, if they are
+	fetched      bool         // a Fetch has succeeded
+	finished     bool
+	memoryReruns int
+	bookmark     string // of an auto-commit statement
 }
 
 // start takes a statement through the steps before its first row.
-func (r *result) start(s txn.Statement) (err error) {
-	t := r.tx
+func (r *result) start() error {
+	t, s := r.tx, &r.statement
 	auto := t.scope.Mode == txn.AutoCommit
 	if !auto {
 		if err := t.usable(); err != nil {
 			return err
 		}
 	}
-	if err := t.prepare(&s); err != nil {
+	if err := t.prepare(s); err != nil {
 		return err
 	}
 	r.record.Prepared(s.Prepared)
 	if auto {
-		t.use(s)
+		t.use(*s)
 		if err := t.begin(); err != nil {
 			return err
 		}
 	}
-	if err := t.authorize(s); err != nil {
+	if err := t.authorize(*s); err != nil {
 		return err
 	}
 	r.record.Running()
-	if r.rows, err = t.dispatch(s); err != nil {
-		return err
+	return r.rerunAlone(r.started(r.dispatch()))
+}
+
+// started notes what a participant has returned.
+func (r *result) started(rows txn.Result, err error) error {
+	if err == nil {
+		r.rows = rows
+		r.buffered, _ = rows.(txn.Buffered)
 	}
-	r.buffered, _ = r.rows.(txn.Buffered)
-	return nil
+	return err
 }
 
 // prepare compiles a statement in the default language of its database.
@@ -88,11 +98,30 @@ func (r *result) Fetch(ctx context.Context, limit int64, emit func([]graph.Value
 	if r.finished && !r.hasCommittedRows() {
 		return false, nil
 	}
-	more, err := r.rows.Fetch(limit, emit)
+	var more bool
+	err := r.step(func() (err error) {
+		more, err = r.rows.Fetch(limit, emit)
+		return err
+	})
 	if err != nil || !more {
 		return false, r.finish(ctx, err)
 	}
+	r.fetched = true
+	r.ticket.Pause()
 	return true, nil
+}
+
+// step advances the statement, from its start again if it was crowded out of memory.
+func (r *result) step(advance func() error) error {
+	for {
+		err := advance()
+		if err == nil {
+			return nil
+		}
+		if err = r.rerunAlone(err); err != nil {
+			return err
+		}
+	}
 }
 
 // Discard implements bolt.Result.
@@ -113,7 +142,10 @@ func (r *result) commitBefore(ctx context.Context, limit int64) error {
 	}
 	last, err := true, r.tx.usable()
 	if err == nil {
-		last, err = r.buffered.CommitsBefore(limit)
+		err = r.step(func() (err error) {
+			last, err = r.buffered.CommitsBefore(limit)
+			return err
+		})
 	}
 	if err == nil && !last {
 		return nil
@@ -127,6 +159,7 @@ func (r *result) hasCommittedRows() bool { return r.buffered != nil && r.tx.stat
 func (r *result) finish(ctx context.Context, err error) error {
 	t := r.tx
 	if err == nil && !r.finished && t.scope.Mode == txn.AutoCommit {
+		r.ticket.Pause()
 		if err = t.commit(ctx); err == nil {
 			r.bookmark, err = t.bookmark()
 		}
@@ -141,6 +174,7 @@ func (r *result) end(err error) {
 		return
 	}
 	r.finished = true
+	r.ticket.Release(err == nil)
 	t, rows := r.tx, int64(0)
 	if r.rows != nil {
 		rows = r.rows.Rows()

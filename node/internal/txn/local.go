@@ -31,16 +31,18 @@ type Local struct {
 	identity  contention.Identity // by which the driver's retry is recognised
 	inner     innerState
 
-	version int       // of the language of the last statement
-	streams []*stream // that are open
-	update  *update   // the statement of an auto-commit transaction, if it is buffered
-	outcome outcome
+	locking   bool       // a statement may have taken locks
+	version   int        // of the language of the last statement
+	streams   []*stream  // that are open
+	oneStream [1]*stream // backs streams in the usual case
+	update    *update    // the statement of an auto-commit transaction, if it is buffered
+	outcome   outcome
 }
 
 // NewLocal begins a transaction. Its first statement takes the snapshot.
 func NewLocal(scope *Scope, db *Database) *Local {
 	t := &Local{Scope: scope, db: db, writable: scope.Mode != AutoCommit && !scope.ReadOnly}
-	t.history.ids.source = db.IDs
+	t.history.ids.source, t.streams = db.IDs, t.oneStream[:0]
 	if t.writable {
 		t.history.enable()
 	}
@@ -53,6 +55,7 @@ func (t *Local) Run(s Statement) (Result, error) {
 	if t.writable {
 		t.recallConflicts(s)
 	}
+	t.locking = t.locking || s.Updates() || s.Batches()
 	if s.Linearizable && t.store == nil {
 		if err := t.db.Replica.Current(t.Context); err != nil {
 			return nil, err
@@ -139,11 +142,17 @@ func (t *Local) renewable(results int) bool { return !t.store.Written() && len(t
 func (t *Local) guarded(store *graphstore.Tx) exec.Graph { return t.Grants.On(t.Database).Over(store) }
 
 func (t *Local) execute(s Statement, now time.Time) (*cypher.Cursor, error) {
+	if t.contender.Reserved() && !s.Updates() { // a read that has recalled a reservation was admitted without it
+		s.Scheduler = nil
+	}
 	return t.Scope.execute(s, t.guarded(t.store), (*host)(t), now)
 }
 
 // Written reports whether there are changes to commit.
 func (t *Local) Written() bool { return t.store != nil && t.store.Written() }
+
+// MayHoldLocks reports whether other transactions could be waiting for this one.
+func (t *Local) MayHoldLocks() bool { return t.locking || t.contender.Reserved() }
 
 // DisableReplay leaves conflicts to the client, because the transaction has done what cannot be repeated.
 func (t *Local) DisableReplay() { t.history.disable() }

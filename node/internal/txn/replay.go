@@ -85,6 +85,7 @@ func (t *Local) repeat(e *entry) error {
 	if !e.closed { // the client may yet ask for more of it
 		return failure.ErrSeenOtherwise
 	}
+	e.Scheduler = nil // its turn is over, and the transaction holds locks by now
 	cursor, err := t.execute(e.Statement, e.clock)
 	if err != nil {
 		return err

@@ -56,6 +56,7 @@ type Statement struct {
 	Params *graph.Map
 	// Linearizable makes a snapshot taken for it hold all acknowledged writes, in either access mode.
 	Linearizable bool
+	Scheduler    exec.Scheduler // may be nil
 }
 
 // Updates reports whether running the statement may change the graph.
@@ -108,7 +109,7 @@ func (s *Scope) execute(stmt Statement, g exec.Graph, host exec.Host, now time.T
 	env.Graph, env.Host, env.Params, env.ReadOnly = g, host, stmt.Params, s.ReadOnly
 	env.Statement, env.Transaction = now.UTC(), s.Activity.Started().UTC()
 	env.Database, env.DatabaseID = s.Database.Name, s.Database.ID
-	env.Account, env.Disk = &s.Memory, s.Disk
+	env.Account, env.Disk, env.Scheduler = &s.Memory, s.Disk, stmt.Scheduler
 	return stmt.Execute(s.Context, env)
 }
 

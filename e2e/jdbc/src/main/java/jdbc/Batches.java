@@ -16,12 +16,18 @@ public final class Batches {
     /** The arguments are JDBC URLs. */
     public static void main(String[] urls) throws SQLException {
         LOG.setLevel(Level.SEVERE);
+        // The driver's threads would keep the JVM alive.
+        Thread.currentThread().setUncaughtExceptionHandler((thread, e) -> {
+            e.printStackTrace();
+            System.exit(1);
+        });
         for (var url : urls) {
             try (var connection = DriverManager.getConnection(url, "neo4j", "password123")) {
                 check(connection);
             }
             System.out.println("ok    " + url);
         }
+        System.exit(0);
     }
 
     private static void check(Connection connection) throws SQLException {
