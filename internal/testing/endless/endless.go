@@ -38,7 +38,7 @@ func Statements(t testing.TB, importDir string) map[string]string {
 		"range without a row":        "UNWIND range(1, 1000000000000) AS a WITH a WHERE a < 0 RETURN a",
 		"walk of any length":         "MATCH (a:D {i: 0})-[*]->(b) WHERE b.i * 2 < 0 RETURN count(*)",
 		"walk into a node":           "MATCH (a:D {i: 0}), (b:D {i: 5}) MATCH p = (a)-[*10..]->(b) WHERE length(p) < 0 RETURN count(*)",
-		"quantified path":            "MATCH (a:D {i: 0}) (()-[r]->(x) WHERE x.i >= 0)+ (b) WHERE b.i < 0 RETURN count(*)",
+		"quantified path":            "MATCH (a:D {i: 0}) (()-[r]->(x) WHERE x.i >= 0)+ (b) WHERE size(r) < 0 RETURN count(*)",
 		"shortest with a condition":  "MATCH (a:D {i: 0}), (b:D {i: 5}) MATCH p = shortestPath((a)-[*]->(b)) WHERE reduce(s = 0, n IN nodes(p) | s + n.i) < 0 RETURN p",
 		"all shortest, many":         "MATCH (a:D {i: 0}), (b:D {i: 5}), (c:D), (d:D), (e:D) MATCH p = allShortestPaths((a)-[*..15]->(b)) WITH p WHERE length(p) < 0 RETURN p",
 		"SHORTEST k":                 "MATCH p = SHORTEST 100000000 (a:D {i: 0})-->+(b:D {i: 5}) RETURN count(p)",
