@@ -73,9 +73,9 @@ func (n *Server) whenReady(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		n.Drain.Enter()
 		defer n.Drain.Leave()
-		if n.Drain.Begun() || n.Quorum.Evicted() { // the next request goes through the load balancer again
-			w.Header().Set("Connection", "close")
-		}
+		closing := &closingWriter{ResponseWriter: w, takenOut: n.takenOut}
+		defer closing.begin()
+		w = closing
 		if n.Ready.Load() {
 			h.ServeHTTP(w, r)
 			return
