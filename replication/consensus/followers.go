@@ -37,3 +37,10 @@ func (f *followers) closed(id raft.ServerID, p *pipeline) {
 		delete(f.ways, id)
 	}
 }
+
+// streaming reports whether the way to a member is open.
+func (f *followers) streaming(id raft.ServerID) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.ways[id] != nil
+}

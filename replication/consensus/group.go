@@ -105,6 +105,7 @@ type Group struct {
 	wire      *wire
 	elector   *elector
 	handing   handing
+	transfers transfers
 	fsm       *fsm
 	followers followers
 	early     early
@@ -269,16 +270,8 @@ func (g *Group) watch() {
 		case <-g.stop:
 			return
 		case leads := <-g.raft.LeaderCh():
-			if !leads {
-				continue
-			}
-			term := g.raft.CurrentTerm()
-			if err := g.await(context.Background(), g.raft.Barrier(0)); err == nil && g.raft.CurrentTerm() == term {
-				g.floor.Store(g.cfg.Machine.Applied().Index)
-				g.ready.Store(term)
-				if g.cfg.Ready != nil {
-					g.cfg.Ready()
-				}
+			if leads {
+				g.becomeReady()
 			}
 		}
 	}
@@ -357,7 +350,7 @@ func (g *Group) StepDownTo(server string) error {
 	if !g.IsLeader() {
 		return nil
 	}
-	if err := g.await(context.Background(), g.raft.LeadershipTransferToServer(raft.ServerID(server), raft.ServerAddress(server))); err != nil {
+	if err := g.transferTo(raft.ServerID(server)); err != nil {
 		return fmt.Errorf("hand leadership over: %w", err)
 	}
 	return nil

@@ -119,7 +119,7 @@ func (p *Pending) Wait(ctx context.Context) (replication.Result, uint64, error) 
 		err = ctx.Err()
 	}
 	if errors.Is(err, raft.ErrLeadershipTransferInProgress) && p.group.handing.tooLong(p.group.Term(), time.Now(), transferMax(p.group.elector.distance())) {
-		p.group.cfg.Log.cfg.OnFatal(errors.New("this leader has been handing its leadership over for too long"))
+		p.group.cfg.Log.cfg.OnFatal(errTransferStuck)
 	}
 	switch {
 	case errors.Is(err, room.ErrFull):

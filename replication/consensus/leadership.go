@@ -1,0 +1,81 @@
+package consensus
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// transferPoll is how often a leader looks whether what holds up a barrier or a transfer is over.
+const transferPoll = 20 * time.Millisecond
+
+var (
+	errTransferStuck = errors.New("this leader has been handing its leadership over for too long")
+	errStillBehind   = errors.New("the member has not caught up since the last attempt")
+)
+
+// becomeReady commits the barrier of a new leader. Raft refuses it during a leadership transfer, even one of an earlier
+// term. If that fails, this member goes on leading and nobody else would commit one.
+func (g *Group) becomeReady() {
+	term, began := g.raft.CurrentTerm(), time.Now()
+	err := g.await(context.Background(), g.raft.Barrier(0))
+	for errors.Is(err, raft.ErrLeadershipTransferInProgress) && g.raft.CurrentTerm() == term && g.pause(transferPoll) {
+		if time.Since(began) > 2*answerMax+transferMax(g.elector.distance()) { // a transfer may dial and ask; see handing
+			g.cfg.Log.cfg.OnFatal(errTransferStuck)
+			return
+		}
+		err = g.await(context.Background(), g.raft.Barrier(0))
+	}
+	if err != nil || g.raft.CurrentTerm() != term {
+		return
+	}
+	g.floor.Store(g.cfg.Machine.Applied().Index)
+	g.ready.Store(term)
+	if g.cfg.Ready != nil {
+		g.cfg.Ready()
+	}
+}
+
+// transfers remembers the failed leadership transfers. The zero value is ready.
+//
+// A transfer to a member that lags leaves a request in the queue of its sender, which has room for one. While the sender
+// waits for the member or sends it a snapshot, a second transfer blocks on that queue without a timeout, and raft refuses
+// all proposals meanwhile.
+type transfers struct {
+	mu     sync.Mutex               // held during a transfer
+	failed map[raft.ServerID]uint64 // the term of the last failure; each term has new senders
+}
+
+// transferTo hands leadership to a member. After a failure it does so only once entries stream to that member again.
+func (g *Group) transferTo(id raft.ServerID) error {
+	t := &g.transfers
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	term, until := g.raft.CurrentTerm(), time.Now().Add(heartbeatTimeout(g.elector.distance()))
+	for t.failed[id] == term && !g.followers.streaming(id) {
+		if time.Now().After(until) || !g.pause(transferPoll) {
+			return errStillBehind
+		}
+	}
+	err := g.await(context.Background(), g.raft.LeadershipTransferToServer(id, raft.ServerAddress(id)))
+	if err != nil {
+		if t.failed == nil {
+			t.failed = map[raft.ServerID]uint64{}
+		}
+		t.failed[id] = term
+	}
+	return err
+}
+
+// pause waits, and reports whether the group is still open.
+func (g *Group) pause(d time.Duration) bool {
+	select {
+	case <-time.After(d):
+		return true
+	case <-g.stop:
+		return false
+	}
+}

@@ -1,0 +1,57 @@
+package consensus
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// withAwayVoter returns a leader and a voter that lags, and whose sender waits for it.
+func withAwayVoter(t *testing.T) (c *cluster, leader *Group, away string) {
+	c = newCluster(t, "a", "b", "c")
+	c.stop("c")
+	_, leader = c.leader()
+	c.propose(leader, "missed")
+	for tick := time.Tick(time.Millisecond); ; <-tick {
+		_, leader = c.leader()
+		leader.elector.away.mu.Lock()
+		waits := leader.elector.away.back["c"] != nil
+		leader.elector.away.mu.Unlock()
+		if waits {
+			return c, leader, "c"
+		}
+	}
+}
+
+func TestFailedTransfersLeaveTheLeaderWritable(t *testing.T) {
+	t.Parallel()
+	_, g, away := withAwayVoter(t)
+	for range 3 {
+		if g.StepDownTo(away) == nil && g.IsLeader() {
+			t.Fatal("a member that is down has taken over")
+		}
+	}
+	until := time.Now().Add(awayMax / 3)
+	for tick := time.Tick(transferPoll); errors.Is(g.raft.Barrier(0).Error(), raft.ErrLeadershipTransferInProgress); <-tick {
+		if time.Now().After(until) {
+			t.Fatal("the leader still refuses proposals")
+		}
+	}
+}
+
+func TestALeaderBecomesReadyAfterAFailedTransfer(t *testing.T) {
+	t.Parallel()
+	_, g, away := withAwayVoter(t)
+	term := g.Term()
+	g.ready.Store(0) // as when the transfer overtakes the first barrier
+	g.raft.LeadershipTransferToServer(raft.ServerID(away), raft.ServerAddress(away))
+	for until := time.Now().Add(heartbeatTimeout(0)); g.raft.Barrier(0).Error() == nil && time.Now().Before(until); {
+		continue // until the transfer has begun
+	}
+	g.becomeReady()
+	if _, ready := g.LeaderReady(); !ready && g.IsLeader() && g.Term() == term {
+		t.Error("the member leads and never becomes ready")
+	}
+}
