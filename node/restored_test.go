@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -63,6 +64,28 @@ func TestWritesThroughARestoredServerAreKept(t *testing.T) {
 			t.Fatalf("%v nodes of %d acknowledged", got, want)
 		}
 	}
+}
+
+func TestARestoredServerSaysWhyItElectsNoLeader(t *testing.T) {
+	t.Parallel()
+	c := startCluster(t, "eu", "us", "ap")
+	eventually(t, time.Minute, "the first server remembers the others", func() bool {
+		text, _ := os.ReadFile(filepath.Join(c.members[0].cfg.DataDir, "generation"))
+		_, peers, _ := strings.Cut(string(text), `"peers":`)
+		return strings.Count(peers, `":`) == 2
+	})
+	c.stop()
+	c.start(c.members[0])
+	c.awaitReady(c.members[0])
+	if err := os.Remove(filepath.Join(c.members[1].cfg.DataDir, "generation")); err != nil { // as in an older folder
+		t.Fatal(err)
+	}
+	d := c.driver("bolt", c.members[0])
+	c.start(c.members[1])
+	eventually(t, time.Minute, "the status names the cause", func() bool {
+		rows := c.run(d, "SHOW DATABASE neo4j YIELD statusMessage", nil, neo4j.ExecuteQueryWithDatabase("system"))
+		return strings.Count(fmt.Sprint(rows), "older copy of its data folder") == 1
+	})
 }
 
 func TestACloneIsAClusterOfItsOwn(t *testing.T) {

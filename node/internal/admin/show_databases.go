@@ -135,6 +135,9 @@ func (c *commander) copies(state *catalog.State, d *catalog.Database, st map[str
 					message = "The copy is closed until the server restarts or dbms.unquarantineDatabase is called: " + why
 				}
 			}
+		case cs.Restored:
+			message = "This primary runs on an older copy of its data folder, and votes only after it has caught up with a " +
+				"leader: start the other primaries, or see dbms.cluster.clone_name"
 		case cs.Status == replica.Leaderless:
 			message = "This primary knows no leader and takes no writes: a majority of the primaries must reach each other"
 		case cs.Halted:

@@ -20,6 +20,9 @@ type Status struct {
 	Term    uint64 `json:"term"` // of a primary
 	Halted  bool   `json:"halted,omitempty"`
 
+	// Restored is set by a leaderless primary that runs on an older copy of its folder, and so takes part in no election.
+	Restored bool `json:"restored,omitempty"`
+
 	Voters []string `json:"voters,omitempty"` // of the group, from its leader
 
 	Copying replication.CopyProgress `json:"copying,omitzero"`
@@ -32,6 +35,15 @@ type Status struct {
 
 // LocalStatus tells of this server's copies, by database id.
 func (n *Set) LocalStatus() map[string]Status {
+	all := n.openStatuses()
+	for id, s := range all {
+		s.Restored = s.Status == Leaderless && n.Generations.Abstains(id) // which takes mu
+		all[id] = s
+	}
+	return all
+}
+
+func (n *Set) openStatuses() map[string]Status {
 	state, _ := n.Catalog.State()
 	n.mu.Lock()
 	defer n.mu.Unlock()
