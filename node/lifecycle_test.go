@@ -202,6 +202,28 @@ func TestRecreatingARunningDatabaseLosesNoCommit(t *testing.T) {
 	}
 }
 
+func TestADatabaseIsNotRecreatedInTheTransactionThatMakesIt(t *testing.T) {
+	t.Parallel()
+	o := startOperated(t, 0, "eu")
+	s := o.d.NewSession(t.Context(), neo4j.SessionConfig{DatabaseName: "system"})
+	defer func() { _ = s.Close(t.Context()) }()
+	_, err := s.ExecuteWrite(t.Context(), func(tx neo4j.ManagedTransaction) (any, error) {
+		for range 2 {
+			result, err := tx.Run(t.Context(), "CALL dbms.recreateDatabase('neo4j')", nil)
+			if err == nil {
+				_, err = result.Consume(t.Context())
+			}
+			if err != nil {
+				return nil, err
+			}
+		}
+		return nil, nil
+	})
+	if err == nil || !strings.Contains(err.Error(), "Commit it first") {
+		t.Errorf("got %v", err)
+	}
+}
+
 func TestHealingPassesOverAFullServer(t *testing.T) {
 	t.Parallel()
 	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.SelfHealingGracePeriod = time.Second }, "eu", "us", "ap", "eu", "eu")

@@ -33,6 +33,9 @@ func TestAGroupIsFoundedWithAState(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	if log, err := c.logs["a"].State("db"); err != nil || fmt.Sprint(log.WithSnapshots(cfg.Dir).Voters) != "[a b c]" {
+		t.Errorf("the stored voters are %v (%v)", log.WithSnapshots(cfg.Dir).Voters, err)
+	}
 	a, err := Open(cfg)
 	if err != nil {
 		t.Fatal(err)

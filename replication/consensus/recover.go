@@ -5,6 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"os"
+	"path/filepath"
+	"strings"
 
 	"github.com/hashicorp/raft"
 
@@ -18,7 +21,7 @@ type LogState struct {
 	// LastChange is the index of the newest entry that a state machine would see: barriers and no-ops never reach it.
 	LastChange uint64
 	// Voters are those of the newest configuration entry, which stands at Configured and may be uncommitted. There are
-	// none when the members came with a snapshot.
+	// none, or outdated ones, when the members came with a snapshot: see WithSnapshots.
 	Voters     []string
 	Configured replication.Position
 }
@@ -47,12 +50,34 @@ func (l *LogDB) State(group string) (s LogState, err error) {
 		return s, err
 	}
 	s.Configured = replication.Position{Term: e.Term, Index: e.Index}
-	for _, server := range raft.DecodeConfiguration(e.Data).Servers {
-		if server.Suffrage == raft.Voter {
-			s.Voters = append(s.Voters, string(server.ID))
+	s.Voters = voterIDs(raft.DecodeConfiguration(e.Data))
+	return s, nil
+}
+
+// WithSnapshots takes the voters from a snapshot under dir (Config.Dir) that has newer ones than the log. Configured is
+// then the snapshot's position. It changes no file, so the group may be running.
+func (s LogState) WithSnapshots(dir string) LogState {
+	dir = filepath.Join(dir, "snapshots")
+	folders, _ := os.ReadDir(dir) // missing where the group never ran
+	for _, f := range folders {
+		if strings.HasSuffix(f.Name(), unfinished) {
+			continue
+		}
+		// One that cannot be read is being replaced, or is discarded at the next start.
+		if snap, err := loadSnapshot(filepath.Join(dir, f.Name())); err == nil && snap.ConfigurationIndex > s.Configured.Index {
+			s.Voters, s.Configured = voterIDs(snap.Configuration), replication.Position{Term: snap.Term, Index: snap.Index}
 		}
 	}
-	return s, nil
+	return s
+}
+
+func voterIDs(c raft.Configuration) (ids []string) {
+	for _, server := range c.Servers {
+		if server.Suffrage == raft.Voter {
+			ids = append(ids, string(server.ID))
+		}
+	}
+	return ids
 }
 
 // Replay applies the rest of a group's log to a copy of its state machine. Without a leader nobody knows which of those

@@ -13,7 +13,9 @@ import (
 	"graticule/node/internal/failure"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
+	"graticule/node/internal/replica"
 	"graticule/replication"
+	"graticule/replication/consensus"
 	"graticule/status"
 )
 
@@ -176,7 +178,9 @@ func (d *Draft) propose(ctx context.Context, n *Service, t Caller) error {
 	if size := len(c.Encode()); size > draftMax {
 		return status.New(status.TransactionOutOfMemory, "51N71", "The administration commands of the transaction take %d MiB, more than the limit of %d MiB. Commit them in parts.", size>>20, draftMax>>20)
 	}
-	index, err := n.System.Submit(context.WithoutCancel(ctx), c) // it may be made whatever ends the transaction now
+	sending, stop := d.whileValid(context.WithoutCancel(ctx)) // it may be made whatever ends the transaction now
+	defer stop()
+	index, err := n.System.Submit(sending, c)
 	if err != nil {
 		return err
 	}
@@ -187,6 +191,21 @@ func (d *Draft) propose(ctx context.Context, n *Service, t Caller) error {
 	at.Index = max(at.Index, index)
 	t.SetSystemPosition(at)
 	return nil
+}
+
+// whileValid returns a context that ends before the first hold of the steps does. A command that was sent later would
+// delete the commits that the reopened replicas have acknowledged.
+func (d *Draft) whileValid(ctx context.Context) (context.Context, context.CancelFunc) {
+	var first time.Time
+	for _, s := range d.steps {
+		if !s.expiry.IsZero() && (first.IsZero() || s.expiry.Before(first)) {
+			first = s.expiry
+		}
+	}
+	if first.IsZero() {
+		return ctx, func() {}
+	}
+	return context.WithDeadlineCause(ctx, first.Add(replica.HoldReserve), consensus.ErrNotLeader)
 }
 
 // view gives the catalog as the transaction sees it: with its own changes.

@@ -81,7 +81,7 @@ func (a *administration) electable(d *catalog.Database) bool {
 			return slices.Contains(silent, id)
 		}))
 	}
-	_, quorate := a.n.Replicas.Holdings(a.ctx, d.ID).Group(d)
+	_, quorate := a.n.Replicas.Holdings(a.ctx, d.ID).Group()
 	return quorate
 }
 

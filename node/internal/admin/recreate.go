@@ -75,6 +75,10 @@ func (a *administration) anew(name string, options *graph.Map) (*catalog.Databas
 		d.Language, d.ReadOnly = old.Language, old.ReadOnly
 		return d, a.fetchSeed(d, uri)
 	}
+	if committed, _ := a.n.Catalog.State(); committed.ByID(old.ID).ID == "" && !slices.Contains(committed.Dropped, old.ID) {
+		return nil, status.New(invalidServer, "51N50",
+			"Database '%s' cannot be recreated in the transaction that makes it. Commit it first.", old.Name)
+	}
 	d := &catalog.Database{ID: local.NewUUID(), Name: old.Name, Incarnation: uint64(time.Now().UnixNano()), Primaries: p, Secondaries: s, Language: old.Language, ReadOnly: old.ReadOnly, Policy: policy}
 	if staged := a.step.seeded; staged != nil && a.step.source == old.ID && !a.step.expired() {
 		d.ID, d.Incarnation = staged.ID, staged.Incarnation
@@ -83,7 +87,11 @@ func (a *administration) anew(name string, options *graph.Map) (*catalog.Databas
 	stage := func(ctx context.Context, all replica.Holdings) error { return a.stageCopy(ctx, old, d, all, from) }
 	var err error
 	if a.state.Level() >= replication.Level3 {
-		err = a.n.Replicas.Hold(a.ctx, old, stage)
+		needed := from
+		if len(from) == 0 {
+			needed = old.Holders()
+		}
+		err = a.n.Replicas.Hold(a.ctx, old, needed, stage)
 	} else {
 		err = stage(a.ctx, openReplicas(a.n.Replicas.Statuses(a.ctx), old))
 	}

@@ -26,7 +26,11 @@ const (
 	holdRenewal = 4 * time.Second
 	// HoldMargin is how long the holds can be relied on after Hold has returned.
 	HoldMargin = 8 * time.Second
-	holdPoll   = 10 * time.Millisecond
+	// HoldReserve is how much longer they last at least: the time to send a command that was checked within the margin.
+	HoldReserve = holdLease - peer.CallTimeout - HoldMargin - time.Second
+	holdPoll    = 10 * time.Millisecond
+	// answerPatience is how long Hold waits for a server to answer, or for gossip to find it down.
+	answerPatience = 30 * time.Second
 )
 
 // HoldRequest is the payload of the operation "hold".
@@ -142,9 +146,18 @@ func (n *Set) withClosedStore(def *catalog.Database, use func(*graphstore.Store)
 }
 
 // Hold closes the replicas of a database on all servers that answer, and calls use with what they store. If that
-// succeeds they stay closed for at least HoldMargin more; otherwise they reopen.
-func (n *Set) Hold(ctx context.Context, def *catalog.Database, use func(context.Context, Holdings) error) error {
-	all := n.Holdings(ctx, def.ID)
+// succeeds they stay closed for at least HoldMargin more; otherwise they reopen. It fails if one of the needed servers
+// is up and does not answer: that one may have more, and may go on committing.
+func (n *Set) Hold(
+	ctx context.Context, def *catalog.Database, needed []string, use func(context.Context, Holdings) error,
+) error {
+	state, _ := n.Catalog.State()
+	up := func(id string) bool { return state.Servers[id] != nil && !slices.Contains(n.Unavailable(state), id) }
+	all, silent := awaitAnswers(ctx, needed, up, func() Holdings { return n.Holdings(ctx, def.ID) })
+	if silent != "" {
+		return fmt.Errorf("server '%s' is available and does not say what it has. Try again, stop it, or give up its "+
+			"commits by naming other seedingServers", state.ServerName(silent))
+	}
 	maps.DeleteFunc(all, func(_ string, h Holding) bool { return !h.Files })
 	servers := slices.Collect(maps.Keys(all))
 	work, cancel := context.WithCancelCause(ctx)
@@ -171,6 +184,20 @@ func (n *Set) Hold(ctx context.Context, def *catalog.Database, use func(context.
 		_, _ = n.holdAt(last, servers, def, HoldRequest{}) // the leases end anyway
 	}
 	return err
+}
+
+// awaitAnswers asks until each needed server has answered or is down. Otherwise it names one that is silent.
+func awaitAnswers(ctx context.Context, needed []string, up func(string) bool, ask func() Holdings) (_ Holdings, silent string) {
+	for until := time.Now().Add(answerPatience); ; {
+		all := ask()
+		i := slices.IndexFunc(needed, func(id string) bool { _, answered := all[id]; return !answered && up(id) })
+		if i < 0 {
+			return all, ""
+		}
+		if time.Now().After(until) || !local.Sleep(ctx, local.DutyInterval) {
+			return nil, needed[i]
+		}
+	}
 }
 
 func (n *Set) holdAt(ctx context.Context, servers []string, def *catalog.Database, hold HoldRequest) (Holdings, error) {

@@ -21,7 +21,7 @@ type Holding struct {
 
 	// Last is the end of its log. In the answer to a hold it is the store's position where that is further.
 	Last replication.Position `json:"last,omitzero"`
-	// Voters are those of the newest configuration in its log, which stands at Configured.
+	// Voters are those of the newest configuration in its log or snapshot, which stands at Configured.
 	Voters     []string             `json:"voters,omitempty"`
 	Configured replication.Position `json:"configured,omitzero"`
 
@@ -39,6 +39,7 @@ func (n *Set) holding(id string) (Holding, error) {
 		return Holding{Log: n.Logs.Holds(id)}, nil
 	}
 	log, err := n.Logs.State(id)
+	log = log.WithSnapshots(n.Path("databases", id, "snapshots"))
 	h := Holding{Files: true, Log: n.Logs.Holds(id), Last: log.Last, Voters: log.Voters, Configured: log.Configured}
 	return h, err
 }
@@ -85,12 +86,10 @@ func (n *Set) Holdings(ctx context.Context, database string) Holdings {
 	return out
 }
 
-// Group returns the voters of the newest configuration that any log has, or else those that the database began with,
-// and whether a majority of them has answered with a log: whether the group can elect a leader once it runs.
-func (all Holdings) Group(def *catalog.Database) (voters []string, quorate bool) {
-	if voters = def.Founders; len(voters) == 0 {
-		voters = def.Voters
-	}
+// Group returns the voters of the newest configuration that any server has, and whether a majority of them has answered
+// with a log: whether the group can elect a leader once it runs. The catalog's primaries are no substitute, since a new
+// one has an empty log from the moment it is opened.
+func (all Holdings) Group() (voters []string, quorate bool) {
 	var newest replication.Position
 	var logs []string
 	for id, h := range all {
@@ -117,7 +116,7 @@ func (n *Set) Needs(ctx context.Context, def *catalog.Database, server string) (
 		cause = "has no leader"
 	}
 	all := n.Holdings(ctx, def.ID)
-	voters, quorate := all.Group(def)
+	voters, quorate := all.Group()
 	if h, answers := all[server]; answers && !h.Log || !answers && quorate && !slices.Contains(voters, server) {
 		return ""
 	}

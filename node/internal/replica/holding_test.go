@@ -52,3 +52,44 @@ func TestAHoldEndsUnlessItIsRenewed(t *testing.T) {
 		}
 	})
 }
+
+func TestANewPrimaryWithAnEmptyLogIsNoQuorum(t *testing.T) {
+	at := replication.Position{Term: 2, Index: 7}
+	for name, c := range map[string]struct {
+		all     Holdings
+		quorate bool
+	}{
+		"it has received nothing": {Holdings{"new": {Files: true, Log: true}}, false},
+		"it is a learner":         {Holdings{"new": {Files: true, Log: true, Voters: []string{"old"}, Configured: at}}, false},
+		"it has taken over":       {Holdings{"new": {Files: true, Log: true, Voters: []string{"new"}, Configured: at}}, true},
+	} {
+		if _, quorate := c.all.Group(); quorate != c.quorate {
+			t.Errorf("%s: quorate is %v", name, quorate)
+		}
+	}
+}
+
+func TestAHoldWaitsForServersThatAreUp(t *testing.T) {
+	for name, c := range map[string]struct {
+		answers, down time.Duration
+		silent        string
+	}{
+		"it answers late":  {answerPatience / 2, time.Hour, ""},
+		"it is found down": {time.Hour, answerPatience / 2, ""},
+		"it stays silent":  {time.Hour, time.Hour, "b"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			began := time.Now()
+			up := func(string) bool { return time.Since(began) < c.down }
+			all, silent := awaitAnswers(t.Context(), []string{"a", "b"}, up, func() Holdings {
+				if time.Since(began) < c.answers {
+					return Holdings{"a": {}}
+				}
+				return Holdings{"a": {}, "b": {Files: true}}
+			})
+			if silent != c.silent || all["b"].Files != (c.answers < answerPatience) {
+				t.Errorf("%s: answers %v, silent %q", name, all, silent)
+			}
+		})
+	}
+}
