@@ -58,7 +58,7 @@ func visualization(c *exec.ProcedureContext, _ []graph.Value) ([][]graph.Value, 
 		m.Put("name", graph.String(name))
 		m.Put("indexes", graph.Strings(indexes))
 		m.Put("constraints", graph.Strings(constraints))
-		nodes = append(nodes, graph.NodeOf(&graph.Node{ID: ids[name], Labels: []string{name}, Properties: m}))
+		nodes = append(nodes, graph.NodeOf(&graph.Node{ID: ids[name], Labels: []string{name}, Properties: m, Opaque: true}))
 	}
 	starts, err := labelsByType(c, ids, graph.Outgoing)
 	if err != nil {
@@ -75,7 +75,7 @@ func visualization(c *exec.ProcedureContext, _ []graph.Value) ([][]graph.Value, 
 				next--
 				m := graph.NewMap(1)
 				m.Put("name", graph.String(t))
-				rels = append(rels, graph.RelOf(&graph.Relationship{ID: graph.RelID(uint64(next)), Start: ids[start], End: ids[end], Type: t, Properties: m}))
+				rels = append(rels, graph.RelOf(&graph.Relationship{ID: graph.RelID(uint64(next)), Start: ids[start], End: ids[end], Type: t, Properties: m, Opaque: true}))
 			}
 		}
 	}

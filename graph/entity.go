@@ -7,6 +7,7 @@ type Node struct {
 	Labels     []string
 	Properties *Map
 	Deleted    bool // deleted earlier in the same transaction
+	Opaque     bool // see Value.IsOpaque
 }
 
 // Relationship is a relationship as a client sees it.
@@ -16,6 +17,7 @@ type Relationship struct {
 	Type       string
 	Properties *Map
 	Deleted    bool // deleted earlier in the same transaction
+	Opaque     bool // see Value.IsOpaque
 
 	VirtualStart, VirtualEnd *Node // the content of ends that are virtual nodes; otherwise nil
 }

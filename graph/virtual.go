@@ -11,6 +11,12 @@ func (v Value) IsVirtual() bool {
 	return (v.kind == KindNode || v.kind == KindRel) && int64(v.n) < 0 && v.p != nil
 }
 
+// IsOpaque tells whether v is a virtual entity whose properties reach the client but read as null in a statement. Those
+// of Neo4j's db.schema.visualization are so, and those of APOC are not.
+func (v Value) IsOpaque() bool {
+	return v.IsVirtual() && (v.kind == KindNode && v.AsNode().Opaque || v.kind == KindRel && v.AsRel().Opaque)
+}
+
 // StandInID returns the id of a virtual node that has the element id of a stored one, so that clients draw the
 // relationships of the stored node at it.
 func StandInID(stored NodeID) NodeID { return NodeID(standInBase - int64(stored)) }

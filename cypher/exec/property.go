@@ -43,7 +43,7 @@ func (r *run) nodeProperty(id graph.NodeID, key graph.KeyID, known bool) (graph.
 
 // property reads subject.key.
 func (r *run) property(s graph.Value, key string) (graph.Value, error) {
-	if s.IsVirtual() {
+	if s.IsVirtual() && !s.IsOpaque() {
 		m, err := r.context.Properties(s)
 		v, _ := m.Get(key)
 		return v, err

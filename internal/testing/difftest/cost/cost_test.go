@@ -9,6 +9,9 @@ import (
 func TestStatementsAreLegalAndRepeatable(t *testing.T) {
 	engine := &cases.Engine{}
 	t.Cleanup(func() { _ = engine.Close() })
+	if _, err := engine.Run(t.Context(), "CREATE (:Feed)", nil, false); err != nil { // some MERGE from it
+		t.Fatal(err)
+	}
 	for number := range uint64(500) {
 		text := Statement(1, number)
 		if again := Statement(1, number); again != text {
