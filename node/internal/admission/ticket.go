@@ -183,7 +183,8 @@ func (t *Ticket) pause() {
 	}
 }
 
-// Crowded reports whether other heavy statements have claimed memory.
+// Crowded reports whether other heavy statements hold memory. One that became heavy as it ran waits with what it
+// has taken so far, and has no claim yet.
 func (t *Ticket) Crowded() bool {
 	c := t.controller
 	if c == nil {
@@ -191,7 +192,14 @@ func (t *Ticket) Crowded() bool {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.claimed > t.claim
+	others := 0
+	for _, d := range c.databases {
+		others += d.tickets
+	}
+	if t.state != light && t.state != done {
+		others--
+	}
+	return others > 0
 }
 
 // Release ends the statement; completed tells whether its cost is typical. A zero Ticket may be released.
