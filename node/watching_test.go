@@ -15,6 +15,8 @@ import (
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 
+	"graticule/node"
+
 	"graticule/telemetry"
 )
 
@@ -156,7 +158,8 @@ func TestTracesOfContendedUpdatesAreWhole(t *testing.T) {
 
 // The dashboard and the alerts ask for nothing that servers do not tell.
 func TestWatchedMetricsAreThere(t *testing.T) {
-	c := startCluster(t, "north", "south", "north")
+	tls := ownAuthority(t, time.Now().Add(time.Hour)) // only certificates from files have an expiry
+	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.BoltTLS = tls }, "north", "south", "north")
 	d := c.driver("neo4j", c.members[0])
 	c.run(d, "CREATE (:Counter {n: 0})", nil)
 	if _, _, err := c.autoCommit(d, "RETURN 1 / 0"); err == nil {

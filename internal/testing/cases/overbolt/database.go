@@ -68,7 +68,7 @@ func (d *Database) must(ctx context.Context, text string) (*cases.Answer, error)
 
 // Run runs one statement.
 func (d *Database) Run(ctx context.Context, text string, params *graph.Map, explicit bool) (*cases.Answer, error) {
-	if d.Reader != d.Writer {
+	if d.Reader != d.Writer && !strings.Contains(text, "apoc.periodic.") { // a job is known only where it was submitted
 		a, err := d.at(ctx, d.Reader, neo4j.AccessModeRead, text, params, explicit)
 		if err != nil || a.Failure == nil || a.Failure.Code != refused {
 			d.Reads++
