@@ -90,11 +90,11 @@ func countOf(chosen plan.Access, seeks []seek) func(r *run, f frame) (int64, boo
 		}
 		return r.graph.EstimateEntries(chosen.Index.ID, graph.RangeQuery{Equal: values})
 	}
-	switch {
-	case chosen.Kind == plan.IndexRange:
+	switch chosen.Kind {
+	case plan.IndexRange:
 		u := newIndexUse(chosen, seeks)
 		return u.count
-	case chosen.Kind == plan.IndexSeek:
+	case plan.IndexSeek:
 		return func(r *run, f frame) (int64, bool) {
 			values := make([]graph.Value, len(chosen.Index.Properties))
 			for _, k := range chosen.Conditions {
@@ -108,7 +108,7 @@ func countOf(chosen plan.Access, seeks []seek) func(r *run, f frame) (int64, boo
 			}
 			return equal(r, values...)
 		}
-	case chosen.Kind == plan.SeekID || chosen.Kind == plan.IndexIn:
+	case plan.SeekID, plan.IndexIn:
 		s := seeks[chosen.Conditions[0]]
 		return func(r *run, f frame) (int64, bool) {
 			v, err := s.value(r, f)

@@ -86,9 +86,10 @@ func lexOne(s string) (lexKind, int) {
 		return operators[s[:1]], 1
 	case '"':
 		for i := 1; i < len(s); i++ {
-			if s[i] == '\\' {
+			switch s[i] {
+			case '\\':
 				i++
-			} else if s[i] == '"' {
+			case '"':
 				return lexQuoted, i + 1
 			}
 		}

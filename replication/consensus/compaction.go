@@ -257,12 +257,3 @@ func (c *compactor) firstRetained(u usage) (from uint64, _ error) {
 	}
 	return from, it.Close()
 }
-
-// reconfigure changes raft's settings; several goroutines do.
-func (g *Group) reconfigure(change func(*raft.ReloadableConfig)) error {
-	g.reloading.Lock()
-	defer g.reloading.Unlock()
-	c := g.raft.ReloadableConfig()
-	change(&c)
-	return g.raft.ReloadConfig(c)
-}

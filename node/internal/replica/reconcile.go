@@ -274,11 +274,11 @@ func (n *Set) noteObstacle(id, name string, obstacle lifecycle.Obstacle) {
 	if delete(n.obstacles, id); obstacle != "" {
 		n.obstacles[id] = obstacle
 	}
-	switch {
-	case obstacle == before:
-	case obstacle == lifecycle.IsExcluded:
+	switch obstacle {
+	case before:
+	case lifecycle.IsExcluded:
 		n.Log.Warn("a replica stays closed: the database does not allow this region", "database", name, "region", n.Config.Region)
-	case obstacle == lifecycle.NoLeader, obstacle == lifecycle.StillMember:
+	case lifecycle.NoLeader, lifecycle.StillMember:
 		n.Log.Info("a replica waits to leave", "database", name, "reason", obstacle)
 	}
 }

@@ -176,7 +176,7 @@ func (t *transaction) close() {
 
 // release runs once, when the transaction reaches a final state.
 func (t *transaction) release(outcome error) {
-	t.participants.rollback(outcome)
+	t.rollback(outcome)
 	if t.timer != nil {
 		t.timer.Stop()
 	}
