@@ -60,7 +60,7 @@ func simulate(t *testing.T, c *Controller, test func(t *testing.T, clients *sync
 		time.Sleep(leaseTimeout)
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		if len(c.databases)+len(c.running)+c.waiting > 0 || c.claimed != 0 || c.timer != nil {
+		if len(c.databases)+len(c.running)+len(c.started)+c.waiting > 0 || c.claimed != 0 || c.timer != nil {
 			t.Errorf("left: %d databases, %d running, %d waiting, %d bytes", len(c.databases), len(c.running), c.waiting, c.claimed)
 		}
 	})
@@ -166,6 +166,73 @@ func TestOneLightRunClearsAStatement(t *testing.T) {
 		s := (&statement{Request: heavy("a").Request}).run(t.Context(), c)
 		if _, known := c.costs.lookup(s.ticket.key); known || !s.ticket.heavy.Load() {
 			t.Errorf("admitted as heavy: %v; still known as heavy: %v", s.ticket.heavy.Load(), known)
+		}
+	})
+}
+
+func TestOpenResultsDoNotThrottleOthers(t *testing.T) {
+	for name, test := range map[string]struct {
+		holders   int
+		bytes     int64
+		delivered bool
+		most      time.Duration
+	}{
+		"between fetches":     {4, mib, true, 0},
+		"blocked on a socket": {4, mib, false, idleTimeout + leaseTimeout},
+		"with much memory":    {1, 120 * mib, true, idleTimeout + leaseTimeout},
+	} {
+		c := &Controller{Slots: 2, Memory: 100 * mib}
+		simulate(t, c, func(t *testing.T, _ *sync.WaitGroup) {
+			for range test.holders {
+				s := &statement{work: 2 * heavyWork, bytes: test.bytes}
+				defer s.ticket.Release(false)
+				if s.start(t.Context(), c); test.delivered {
+					s.ticket.AwaitClient()
+				}
+			}
+			var waited time.Duration
+			for range 5 {
+				waited += heavy("a").run(t.Context(), c).waited
+			}
+			if waited > test.most {
+				t.Errorf("%s: waited %v, want at most %v", name, waited, test.most)
+			}
+		})
+	}
+}
+
+func TestLeaversDoNotExtendTheWaitForMemory(t *testing.T) {
+	c := &Controller{Slots: 2, Memory: 100 * mib}
+	simulate(t, c, func(t *testing.T, clients *sync.WaitGroup) {
+		holder := &statement{work: 2 * heavyWork, bytes: 200 * mib}
+		holder.start(t.Context(), c)
+		defer holder.ticket.Release(false)
+		first := heavy("a")
+		clients.Go(func() { first.run(t.Context(), c) })
+		synctest.Wait()
+		for range 10 {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+			heavy("a").run(ctx, c)
+			cancel()
+		}
+		if clients.Wait(); first.waited > memoryTimeout+leaseTimeout {
+			t.Errorf("waited %v", first.waited)
+		}
+	})
+}
+
+func TestAReadStopsWaitingOnceItsTransactionHasLocks(t *testing.T) {
+	c := &Controller{Slots: 1}
+	simulate(t, c, func(t *testing.T, clients *sync.WaitGroup) {
+		read := heavy("a")
+		read.start(t.Context(), c)
+		defer read.ticket.Release(true)
+		read.ticket.AwaitClient()
+		clients.Go(func() { heavy("a").run(t.Context(), c) })
+		time.Sleep(2 * stepMax)
+		read.ticket.HoldsLocks()
+		if err := read.ticket.Checkpoint(mib); err != nil || read.waited > 0 {
+			t.Errorf("waited %v, error %v", read.waited, err)
 		}
 	})
 }

@@ -15,13 +15,14 @@ const (
 
 	timeSlice     = 500 * time.Millisecond // of work, after which a holder lets the next statement run
 	leaseTimeout  = 50 * time.Millisecond  // without a checkpoint, after which a holder counts as blocked
+	idleTimeout   = time.Second            // without a checkpoint, after which its memory is not expected back soon
 	memoryTimeout = 5 * time.Second        // that the first statement of a queue waits for memory
 )
 
 // Controller hands out the slots and the memory of one server. Its exported fields are set before first use.
 type Controller struct {
 	Slots          int   // heavy statements that run at once
-	Memory         int64 // bytes that they may claim together; 0 means no limit
+	Memory         int64 // bytes that they may claim together, half of what there is; 0 means no limit
 	DatabaseMemory int64 // and those of one database
 
 	costs costTable
@@ -29,6 +30,7 @@ type Controller struct {
 	mu        sync.Mutex
 	databases map[string]*database // with heavy statements
 	running   []*Ticket
+	started   []*Ticket // that have had a slot, and so have a claim
 	claimed   int64
 	waiting   int
 	turns     uint64 // slots given out
@@ -77,6 +79,9 @@ func (c *Controller) join(t *Ticket) {
 func (c *Controller) leave(t *Ticket) {
 	c.pause(t)
 	c.claim(t, 0)
+	if t.started {
+		c.started = remove(c.started, t)
+	}
 	if t.database.tickets--; t.database.tickets == 0 {
 		delete(c.databases, t.request.Database)
 	}
@@ -110,11 +115,11 @@ func (c *Controller) pause(t *Ticket) {
 		c.running = remove(c.running, t)
 		d.running--
 	case waiting:
-		d.queue = remove(d.queue, t)
-		c.waiting--
-		if !t.started {
+		if next := slices.IndexFunc(d.queue, func(t *Ticket) bool { return !t.started }); next >= 0 && d.queue[next] == t {
 			d.shortSince = 0
 		}
+		d.queue = remove(d.queue, t)
+		c.waiting--
 	}
 	t.state = paused
 }
@@ -129,6 +134,7 @@ func (c *Controller) run(t *Ticket) {
 	c.pause(t)
 	if !t.started {
 		c.claim(t, t.estimate)
+		c.started = append(c.started, t)
 	}
 	if !t.started || t.sliceUsed() {
 		t.sliceEnd = time.Duration(t.work.Load()) + timeSlice
@@ -145,6 +151,14 @@ func (c *Controller) claim(t *Ticket, bytes int64) {
 	c.claimed += bytes - t.claim
 	t.database.claimed += bytes - t.claim
 	t.claim = bytes
+}
+
+// settle gives back what a statement was expected to need but has not taken. Its claim grows again if it does.
+func (c *Controller) settle(t *Ticket) {
+	if t.started && t.state == paused {
+		t.estimate = min(t.estimate, t.peak.Load())
+		c.claim(t, t.peak.Load())
+	}
 }
 
 // schedule fills the free slots.
@@ -184,7 +198,7 @@ func (c *Controller) next() *Ticket {
 			if blocked {
 				continue
 			}
-			onServer, inDatabase := fits(t.estimate, c.claimed, c.Memory), fits(t.estimate, d.claimed, c.DatabaseMemory)
+			onServer, inDatabase := c.fits(t, nil), c.fits(t, d)
 			d.shortSince = cmp.Or(d.shortSince, now())
 			if onServer && inDatabase || now()-d.shortSince >= memoryTimeout {
 				return t
@@ -195,11 +209,21 @@ func (c *Controller) next() *Ticket {
 	return nil
 }
 
-func fits(bytes, claimed, limit int64) bool {
-	return limit == 0 || claimed == 0 || claimed+bytes <= limit
+// fits reports whether there is memory for t in a database or, if d is nil, on the server. Waiting for idle statements
+// gains nothing, so if all others are idle, t may use the half that is otherwise held back.
+func (c *Controller) fits(t *Ticket, d *database) bool {
+	claimed, limit := c.claimed, c.Memory
+	if d != nil {
+		claimed, limit = d.claimed, c.DatabaseMemory
+	}
+	if limit == 0 || claimed == 0 || claimed+t.estimate <= limit {
+		return true
+	}
+	active := func(other *Ticket) bool { return (d == nil || other.database == d) && !other.idle() }
+	return !t.request.Alone && claimed+t.estimate <= 2*limit && !slices.ContainsFunc(c.started, active)
 }
 
-// expireLeases frees the slots of statements that wait for a lock, a client or a file.
+// expireLeases frees the slots, and later the unused claims, of statements that wait for a lock, a client or a file.
 func (c *Controller) expireLeases() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -207,6 +231,11 @@ func (c *Controller) expireLeases() {
 	for _, t := range slices.Clone(c.running) {
 		if now()-time.Duration(t.lastSeen.Load()) >= leaseTimeout {
 			c.pause(t)
+		}
+	}
+	for _, t := range c.started {
+		if t.idle() {
+			c.settle(t)
 		}
 	}
 	c.schedule()

@@ -57,6 +57,7 @@ type Ticket struct {
 	reviewAt atomic.Int64 // work at which the controller is next consulted
 	peak     atomic.Int64 // bytes kept
 	heavy    atomic.Bool  // state is not light
+	locked   atomic.Bool  // it must not wait once it has started
 	released atomic.Bool
 
 	// Guarded by controller.mu.
@@ -73,6 +74,9 @@ type Ticket struct {
 func (t *Ticket) Admit(ctx context.Context, c *Controller, r Request) error {
 	t.controller, t.ctx, t.request, t.key = c, ctx, r, c.costs.key(r.Database, r.Text)
 	t.reviewAt.Store(int64(heavyWork))
+	if r.HoldsLocks || r.TakesLocks {
+		t.HoldsLocks()
+	}
 	bytes, heavy := c.costs.lookup(t.key)
 	if r.HoldsLocks || !heavy && !r.Alone {
 		return nil
@@ -93,6 +97,16 @@ func (t *Ticket) becomeHeavy(estimate int64) {
 }
 
 func (t *Ticket) sliceUsed() bool { return time.Duration(t.work.Load()) >= t.sliceEnd }
+
+func (t *Ticket) idle() bool {
+	return t.state == paused && now()-time.Duration(t.lastSeen.Load()) >= idleTimeout
+}
+
+// Heavy reports whether the statement takes turns, and so may have waited.
+func (t *Ticket) Heavy() bool { return t.heavy.Load() }
+
+// HoldsLocks notes that the statement's transaction may have taken locks since Admit, so that it must no longer wait.
+func (t *Ticket) HoldsLocks() { t.locked.Store(true) }
 
 // wait queues a paused ticket until it has a slot. It is called with controller.mu, and releases it.
 func (t *Ticket) wait() error {
@@ -148,7 +162,7 @@ func (t *Ticket) review() error {
 		}
 		c.claim(t, max(t.estimate, t.peak.Load()))
 	}
-	contended, mayWait := c.waiting > 0, !t.request.HoldsLocks && !t.request.TakesLocks
+	contended, mayWait := c.waiting > 0, !t.locked.Load()
 	if t.state == running && t.sliceUsed() && contended {
 		c.pause(t)
 	}
@@ -167,12 +181,24 @@ func (t *Ticket) review() error {
 	return nil
 }
 
-// Pause frees the slot while the statement waits for its client or its commit.
+// Pause frees the slot while the statement waits for its commit.
 func (t *Ticket) Pause() {
 	if t.heavy.Load() {
 		t.controller.mu.Lock()
 		defer t.controller.mu.Unlock()
 		t.pause()
+	}
+}
+
+// AwaitClient is Pause for a statement that has delivered rows. By then its own figure is better than the estimate, and
+// the client may take long to ask for more.
+func (t *Ticket) AwaitClient() {
+	if c := t.controller; t.heavy.Load() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		t.pause()
+		c.settle(t)
+		c.schedule()
 	}
 }
 

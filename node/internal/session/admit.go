@@ -22,6 +22,9 @@ func (r *result) runLocal() (txn.Result, error) {
 		Database: t.Database(), Text: s.Text, Observer: &t.record, Alone: r.memoryReruns > 0,
 		HoldsLocks: t.local.MayHoldLocks(), TakesLocks: s.Updates() || s.Batches(),
 	})
+	if err == nil && r.ticket.Heavy() { // the database may have been dropped meanwhile
+		err = t.usable()
+	}
 	if err != nil {
 		return nil, err
 	}

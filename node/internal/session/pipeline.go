@@ -98,6 +98,9 @@ func (r *result) Fetch(ctx context.Context, limit int64, emit func([]graph.Value
 	if r.finished && !r.hasCommittedRows() {
 		return false, nil
 	}
+	if t := r.tx; t.scope.Mode != txn.AutoCommit && t.local != nil && t.local.MayHoldLocks() { // of later statements too
+		r.ticket.HoldsLocks()
+	}
 	var more bool
 	err := r.step(func() (err error) {
 		more, err = r.rows.Fetch(limit, emit)
@@ -107,7 +110,7 @@ func (r *result) Fetch(ctx context.Context, limit int64, emit func([]graph.Value
 		return false, r.finish(ctx, err)
 	}
 	r.fetched = true
-	r.ticket.Pause()
+	r.ticket.AwaitClient()
 	return true, nil
 }
 
