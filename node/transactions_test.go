@@ -94,3 +94,11 @@ func TestLimitsOfOneDatabase(t *testing.T) {
 	a.expect(last+"/commit", "RETURN 1", "[[1]]")
 	a.expect(queryV2, "RETURN 1", "[[1]]")
 }
+
+func TestRoutedImplicitTransactionsNameTheFormatLevel(t *testing.T) {
+	t.Parallel()
+	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.MaxFormatLevel = 2 }, "north")
+	a := api{t, "http://" + c.addServer("gateway").cfg.HTTP.Listen}
+	a.expect(a.begin(`{"txType":"IMPLICIT"}`)+"/commit", "CREATE (:T)", "bookmarks")
+	a.expect(a.begin(`{"txType":"IMPLICIT"}`)+"/commit", "CALL () { CREATE (:T) } IN TRANSACTIONS", "format level 3")
+}

@@ -160,6 +160,11 @@ func (t *transaction) proxyRequest() proxy.Request {
 
 func (t *transaction) runRemote(s txn.Statement) (txn.Result, error) {
 	m, database := t.session.m, t.scope.Database.ID
+	if s.Alone() && t.scope.Mode == txn.Implicit && m.FormatLevel() < replication.Level3 {
+		return nil, status.New(status.TransactionStartFailed, "50N42", "An implicit transaction with 'CALL { ... } IN "+
+			"TRANSACTIONS' cannot be routed to another server before the cluster is at format level 3. Connect to a "+
+			"server that hosts the database, or send the query as an auto-commit statement.")
+	}
 	r, err := t.remote.Run(s)
 	if leader := t.remote.Leader(); leader != "" && leader != m.gateway.leaderOf(database) {
 		m.gateway.leaders.Store(database, leader)

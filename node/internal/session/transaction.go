@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"graticule/bolt"
+	"graticule/commit"
 	"graticule/node/internal/activity"
 	"graticule/node/internal/admin"
 	"graticule/node/internal/txn"
@@ -123,13 +124,13 @@ func (t *transaction) Database() string { return t.scope.Database.Name }
 
 // Commit implements bolt.Transaction.
 func (t *transaction) Commit(ctx context.Context) (string, error) {
+	defer t.close()
 	err := t.usable()
 	if err == nil {
 		err = t.commit(ctx)
 	}
 	if err != nil {
 		t.fail(err)
-		t.close()
 		return "", err
 	}
 	return t.bookmark()
@@ -165,6 +166,9 @@ func (t *transaction) fail(err error) {
 
 // close ends a transaction that has not committed. It may be called more than once.
 func (t *transaction) close() {
+	if t.state == txn.Committing { // a panic has cut the commit short
+		t.fail(commit.ErrOutcomeUnknown)
+	}
 	if !t.state.To(txn.Closed) {
 		return
 	}

@@ -60,8 +60,11 @@ func (t *Local) detached() context.Context {
 
 // commitAttempt has the leader validate and commit the current attempt.
 func (t *Local) commitAttempt(ctx context.Context) error {
-	if t.store == nil || !t.writable {
+	if !t.writable || !t.read.taken {
 		return nil
+	}
+	if t.store == nil { // given up after a statement with inner transactions
+		return t.confirmRead()
 	}
 	c, err := t.store.Prepare()
 	if err != nil {

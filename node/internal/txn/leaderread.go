@@ -17,6 +17,7 @@ const pessimisticFor = 30 * time.Second
 type leaderRead struct {
 	expectsWrite bool // the statement that takes the snapshot is an update
 	shared       bool // the snapshot also serves the statement of a Strict transaction
+	taken        bool // there has been a snapshot
 	missed       bool // a snapshot turned out to be older than its read index
 
 	readIndex
@@ -36,7 +37,7 @@ type readIndex struct {
 // confirmRead makes up for that if nothing is written.
 func (t *Local) awaitReadIndex(ctx context.Context, noWait bool) error {
 	r, raft := &t.read, t.db.Raft
-	r.readIndex = readIndex{}
+	r.readIndex, r.taken = readIndex{}, true
 	if t.ReadOnly {
 		return nil
 	}
@@ -99,7 +100,7 @@ func (t *Local) confirmLeadership(ctx context.Context) error {
 			return err
 		}
 	}
-	if r.pending == 0 || t.store.Position().Index >= r.pending {
+	if r.pending == 0 || t.store != nil && t.store.Position().Index >= r.pending {
 		return nil
 	}
 	if err := t.db.Raft.WaitAsLeader(ctx, r.term, r.pending); err != nil {

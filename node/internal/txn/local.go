@@ -21,6 +21,7 @@ type Local struct {
 	// The current attempt.
 	store    *graphstore.Tx // nil until a statement needs it
 	writable bool           // of the next snapshot
+	frozen   bool           // this one takes no writes
 	attempt  time.Time      // when a writable snapshot was taken
 	overtake bool           // it began with a reservation, and waits for no lock
 	read     leaderRead
@@ -73,6 +74,13 @@ func (t *Local) Run(s Statement) (Result, error) {
 
 // snapshotFor makes sure that there is a snapshot for a streamed statement.
 func (t *Local) snapshotFor(s Statement) error {
+	if t.Mode == Implicit && t.writable && t.store != nil && t.frozen && s.Updates() && !s.Alone() {
+		if !t.renewable(0) {
+			return status.New(status.TransactionStartFailed, "25N01",
+				"After a query with 'CALL { ... } IN TRANSACTIONS', all results must be consumed before the next write.")
+		}
+		t.dropSnapshot()
+	}
 	if !s.Batches() || t.ReadOnly {
 		return t.snapshot(t.Context, false)
 	}
@@ -114,7 +122,7 @@ func (t *Local) beginAttempt(noWait bool) graphstore.TxConfig {
 	if t.writable {
 		t.attempt = time.Now()
 	}
-	t.overtake = t.contender.Reserved()
+	t.frozen, t.overtake = !t.writable, t.contender.Reserved()
 	cfg := graphstore.TxConfig{
 		Write: t.writable, IDs: &t.history.ids, LockTimeout: t.LockTimeout, NoWait: noWait, Overtake: t.overtake,
 		Transaction: t.Activity.Number(),

@@ -143,6 +143,15 @@ func TestImplicitTransactions(t *testing.T) {
 	if _, err := f.try(tx, batches); err == nil || !strings.Contains(err.Error(), "cannot follow writes") {
 		t.Errorf("batches after a write: %v", err)
 	}
+	tx.Rollback(nil)
+
+	tx = f.begin(Implicit)
+	if _, err := f.start(tx, "UNWIND [1, 2] AS i CALL (i) { CREATE (:N) } IN TRANSACTIONS OF 1 ROW RETURN i"); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := f.try(tx, "CREATE (:Tail)"); err == nil || !strings.Contains(err.Error(), "must be consumed") {
+		t.Errorf("a write beside unfinished batches: %v", err)
+	}
 }
 
 // deposed is a leader that no quorum confirms.
@@ -158,7 +167,7 @@ func TestALeaderReadNeedsAQuorum(t *testing.T) {
 	f := newFixture(t, counter)
 	f.db.Raft = deposed{}
 	for _, mode := range []Mode{AutoCommit, Explicit, Implicit} {
-		for _, text := range []string{count, "MATCH (n:None) SET n.x = 1"} {
+		for _, text := range []string{count, "MATCH (n:None) SET n.x = 1", "MATCH (n:None) CALL (n) { DELETE n } IN TRANSACTIONS"} {
 			tx := f.begin(mode)
 			_, err := f.try(tx, text)
 			if err == nil {
