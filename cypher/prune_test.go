@@ -242,6 +242,21 @@ func TestLaterClausesGiveTheStart(t *testing.T) {
 	d.agree("MATCH (a:V)-->(m) WITH DISTINCT m RETURN m.id ORDER BY m.id DESC LIMIT 3")
 }
 
+func TestWalksWithinARareLabelAreNotTakenForSelective(t *testing.T) {
+	d := newRewritten(t, 1)
+	d.agree("UNWIND range(0, 39) AS i CREATE (t:Tag {id: i}) WITH collect(t) AS tags " +
+		"FOREACH (i IN range(1, 39) | FOREACH (t IN [tags[i]] | FOREACH (up IN [tags[(i - 1) / 3]] | CREATE (t)-[:IN]->(up)))) " +
+		"WITH tags UNWIND range(0, 1999) AS i WITH i, tags[i % 40] AS t CREATE (:Post {name: 'n' + i})-[:HAS]->(t)")
+	for _, walk := range []string{"<-[:IN]-{0,2}", "((x)<-[:IN]-(y) WHERE x.id < y.id){0,2}"} {
+		query := "MATCH (p:Post)-[:HAS]->(:Tag)-[:IN]-(t:Tag) WHERE p.name = 'n7' MATCH (t)" + walk +
+			"(u:Tag) WHERE u.id <> 2 RETURN count(u)"
+		d.agree(query)
+		if rows := profiledRows(t, d.fast, query, nil); rows > 5000 {
+			t.Errorf("%s makes %d rows, more than one pass over the posts", query, rows)
+		}
+	}
+}
+
 func TestPlansFollowTheLengthOfAList(t *testing.T) {
 	d := newRewritten(t, 1)
 	mustRun(t, d.fast, "CREATE CONSTRAINT FOR (t:Tag) REQUIRE t.id IS UNIQUE")

@@ -123,6 +123,7 @@ func (pl *planner) planRel(x *patternRel) plan.Rel {
 		out.Kind = plan.Between
 	case x.repeat != nil:
 		out.Kind, out.Reversible = plan.Repeated, x.reversible(pl.own)
+		out.Single, out.Direction, out.Types = x.repeatsOne(), x.step().direction, x.step().types
 	case x.bound && x.variable:
 		out.Kind = plan.BoundList
 	case x.bound:

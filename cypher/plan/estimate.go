@@ -38,7 +38,6 @@ type nodeFacts struct {
 // relFacts are what is expected of one relationship.
 type relFacts struct {
 	fan    [2]float64 // relationships for one node at From, and at To
-	each   [2]float64 // share of the relationships found there whose other end has the labels
 	factor float64    // share of the pairs of its nodes that it relates
 	size   float64    // rows of a scan of all of them
 	access Access     // that finds it from nothing
@@ -317,7 +316,7 @@ func (p *planner) selectivity(pr *Predicate) float64 {
 // relFacts computes what is expected of x.
 func (p *planner) relFacts(x *Rel) relFacts {
 	from, to := &p.nodes[x.From], &p.nodes[x.To]
-	f := relFacts{each: [2]float64{1, 1}}
+	var f relFacts
 	switch x.Kind {
 	case Bound:
 		f.fan, f.size = [2]float64{1, 1}, 1
@@ -331,8 +330,10 @@ func (p *planner) relFacts(x *Rel) relFacts {
 		}
 		return f
 	case Repeated:
+		if x.Single {
+			break
+		}
 		f.fan = [2]float64{repeatFan, repeatFan}
-		f.each = [2]float64{min(1, to.count/p.total), min(1, from.count/p.total)}
 		f.factor = repeatFan / p.total
 		return f
 	}
@@ -366,11 +367,13 @@ func (p *planner) relFacts(x *Rel) relFacts {
 				f.fan[side] = min(f.fan[side], p.total)
 			}
 		}
-		f.each = [2]float64{min(1, to.count/p.total), min(1, from.count/p.total)}
-		f.factor = math.Sqrt(f.fan[0]*f.fan[1]) / p.total
+		// Walks end where relationships of their types do, not anywhere in the graph.
+		spread := min(p.total, math.Sqrt(max(1, from.count)*max(1, to.count)/(reached[0]*reached[1])))
+		if f.factor = math.Sqrt(f.fan[0]*f.fan[1]) / spread; x.Pruned {
+			f.factor = min(1, f.factor)
+		}
 		return f
 	}
-	f.each = reached
 	for side := range f.fan {
 		f.fan[side] = max(leastFan, steps[side]*conditions)
 	}

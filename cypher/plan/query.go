@@ -47,6 +47,8 @@ type Rel struct {
 	Pruned bool
 	// Reversible tells that a Repeated path can also go on from To.
 	Reversible bool
+	// Single tells that a Repeated path repeats one relationship, which has Direction and Types.
+	Single bool
 }
 
 // RelKind tells how a relationship can be solved.
