@@ -66,20 +66,29 @@ func (im *importer) graphML() error {
 }
 
 func (r *graphMLReader) read(text io.Reader) error {
-	limited := &io.LimitedReader{R: text}
+	meter := &attributeMeter{c: r.c.Functions(), in: text}
+	limited := &io.LimitedReader{R: meter}
 	d := xml.NewDecoder(limited)
 	d.CharsetReader = declaredCharset
 	if charset, _ := charsetOf(r.config); charset != nil { // applied already
 		d.CharsetReader = func(_ string, in io.Reader) (io.Reader, error) { return in, nil }
 	}
+	var open []int64 // for each enclosing element, the bytes of the start tags up to it, which the decoder keeps
 	for {
-		limited.N = graphMLElementMax
+		limited.N, meter.signs = graphMLElementMax, 0
+		before := d.InputOffset()
 		token, err := d.Token()
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
-		if start, ok := token.(xml.StartElement); ok {
-			err = r.element(d, &start)
+		switch t := token.(type) {
+		case xml.StartElement:
+			tagEnd := d.InputOffset()
+			if err = r.element(d, &t); err == nil && !isGraphMLRecord(t.Name.Local) {
+				open, err = opened(open, tagEnd-before)
+			}
+		case xml.EndElement:
+			open = open[:len(open)-1]
 		}
 		if limited.N == 0 {
 			err = fmt.Errorf("an element is larger than %d MiB", graphMLElementMax>>20)
@@ -88,6 +97,20 @@ func (r *graphMLReader) read(text io.Reader) error {
 			return fmt.Errorf("line %d: %w", line, err)
 		}
 	}
+}
+
+// isGraphMLRecord tells whether an element is read as a whole, with its end tag.
+func isGraphMLRecord(name string) bool { return name == "key" || name == "node" || name == "edge" }
+
+// opened adds a start tag of some bytes to the running totals of those that are open.
+func opened(open []int64, bytes int64) ([]int64, error) {
+	if len(open) > 0 {
+		bytes += open[len(open)-1]
+	}
+	if len(open) == xmlDepthMax || bytes > graphMLElementMax {
+		return nil, fmt.Errorf("elements are nested deeper than %d, or their start tags exceed %d MiB", xmlDepthMax, graphMLElementMax>>20)
+	}
+	return append(open, bytes), nil
 }
 
 func (r *graphMLReader) element(d *xml.Decoder, start *xml.StartElement) error {

@@ -115,10 +115,16 @@ func (im *importer) jsonProperties(entity *graph.Map, of string, names []string)
 		dropped = append(dropped, texts(option(filters, name))...)
 	}
 	out := &graph.Map{}
+	var keyBytes int64 // a prefix is repeated in each key below it
 	var add func(prefix string, m *graph.Map) error
 	add = func(prefix string, m *graph.Map) (err error) {
 		for i := range m.Len() {
 			key, v := m.At(i)
+			if keyBytes += int64(len(prefix)); prefix != "" {
+				if err := fits(im.c.Functions(), keyBytes); err != nil {
+					return err
+				}
+			}
 			key = prefix + key
 			kind := ""
 			if holdsPoints(v) {
@@ -138,7 +144,7 @@ func (im *importer) jsonProperties(entity *graph.Map, of string, names []string)
 				out.Put(key, v)
 			}
 			if err != nil {
-				return fmt.Errorf("property %q: %w", key, err)
+				return fmt.Errorf("property %.200q: %w", key, err)
 			}
 		}
 		return nil

@@ -38,6 +38,8 @@ func TestInputs(t *testing.T) {
 		"a b#1.json": "\uFEFF{\"a\": 1}\r\n", "t.tar.gz": tarball(t, "./dir/a.json", `{"a": 2}`),
 		"broken.json": "{}\n{}\n{\"a\" 1}\n", "latin.json": "{\"a\": \"\xe9\"}",
 		"latin.xml": "<?xml version='1.0' encoding='ISO-8859-1'?><a><!-- c -->\xe9</a>", "crossed.xml": "<a>\n<b></a></b>",
+		"deep.xml":   "<graphml>" + strings.Repeat("<a>", 2000),
+		"flat.xml":   "<graphml>" + strings.Repeat("<a/><key id='k'/>", 2000) + "<node id='n'/></graphml>",
 		"point.json": `{"type": "node", "properties": {"p": {"crs": "wgs-84", "latitude": 1, "longitude": 2}}}`,
 	})
 	outside := filepath.Join(t.TempDir(), "secret.json")
@@ -61,6 +63,10 @@ func TestInputs(t *testing.T) {
 		{"CALL apoc.load.xml('crossed.xml')", "error…</a> does not close <b>…line 2"},
 		{"CALL apoc.load.xml('latin.xml', '//[')", "error…XPathExpressionException"},
 		{"CALL apoc.load.xml('latin.xml', 'count(//a)')", "error…selects no nodes"},
+		{`CALL apoc.load.xml('latin.xml', '/a[replace (., "a", "aa")]')`, "error…no function of XPath 1.0"},
+		{`CALL apoc.load.xml('latin.xml', '/a[concat(., "") != "replace("]')`, "{_text: 'é', _type: 'a'}"},
+		{"CALL apoc.import.graphml('deep.xml', {})", "error…nested deeper than 1000"},
+		{"CALL apoc.import.graphml('flat.xml', {}) YIELD nodes MATCH (n) DELETE n RETURN DISTINCT nodes", "1"},
 		{"RETURN apoc.xml.parse(apoc.text.repeat('<a>', 2000))", "error…nested deeper than 1000"},
 		{"CALL apoc.export.json.query('RETURN 1 AS a', 'file://out.json', {compression: 'FRAMED_SNAPPY'}) YIELD rows RETURN rows ; " +
 			"CALL apoc.load.json('out.json', '', {compression: 'FRAMED_SNAPPY'})", "1 {a: 1}"},
@@ -91,6 +97,9 @@ func TestMemoryLimit(t *testing.T) {
 	d := openDatabase(t, map[string]string{
 		"lines.json": strings.Repeat(line+"\n", 4000), "one.json": "[" + strings.Repeat(line+",", 4000) + "{}]",
 		"big.xml": "<a>" + strings.Repeat("<b/>", 20_000) + "</a>", "words.xml": "<a>" + strings.Repeat("b ", 20_000) + "</a>",
+		"tag.xml": "<graphml " + strings.Repeat(`a="" `, 50_000),
+		"keys.json": `{"type": "node", "properties": {"` + strings.Repeat("k", 10_000) + `": {` + strings.Repeat(`"a": {`, 500) +
+			strings.Repeat("}", 503),
 	})
 	d.must("UNWIND range(1, 20000) AS i CREATE (:N {i: i})")
 	r, err := d.Run(t.Context(), "RETURN apoc.util.compress(apoc.text.repeat('x', 8000000))", nil)
@@ -105,6 +114,8 @@ func TestMemoryLimit(t *testing.T) {
 		"CALL apoc.import.xml('words.xml')", "RETURN size(apoc.util.decompress($bytes))", "CALL apoc.graph.fromDB('g', {})",
 		"CALL apoc.nodes.group(['N'], ['i'])", "RETURN apoc.hashing.fingerprintGraph()",
 		"CALL apoc.search.nodeAllReduced({N: 'i'}, '>', 0)", "CALL apoc.cypher.runTimeboxed('MATCH (n) RETURN n', {}, 60000)",
+		"CALL apoc.import.json('keys.json')", "CALL apoc.load.xml('words.xml', '/a[concat(" + strings.Repeat(".,", 100) + ".)]')",
+		"CALL apoc.load.xml('tag.xml')", "CALL apoc.import.graphml('tag.xml', {})",
 		"RETURN apoc.map.updateTree({k: 1}, 'k', [[1, {a: range(1, 2000), b: {k: 1}}]])",
 	} {
 		d.expect([][2]string{{statement, "error…Memory"}})

@@ -1,6 +1,7 @@
 package apoc
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/xml"
 	"errors"
@@ -61,14 +62,34 @@ func declaredCharset(name string, in io.Reader) (io.Reader, error) {
 	return e.NewDecoder().Reader(in), nil
 }
 
+// attributeMeter keeps one tag within the memory of the transaction. A decoder builds all attributes before it returns
+// the tag, so they are counted beforehand by their equals signs.
+type attributeMeter struct {
+	c     *fn.Context
+	in    io.Reader
+	signs int64 // since the caller last set it to 0
+}
+
+func (m *attributeMeter) Read(b []byte) (int, error) {
+	const attributeBytes = 128
+	if err := fits(m.c, m.signs*attributeBytes); err != nil {
+		return 0, err
+	}
+	n, err := m.in.Read(b)
+	m.signs += int64(bytes.Count(b[:n], []byte{'='}))
+	return n, err
+}
+
 // parseXML reads a document. It has no DOCTYPE, so nothing is fetched and no entity is expanded.
 func parseXML(c *fn.Context, in io.Reader) (*xmlNode, error) {
-	limited := &io.LimitedReader{R: in, N: xmlMax + 1}
+	meter := &attributeMeter{c: c, in: in}
+	limited := &io.LimitedReader{R: meter, N: xmlMax + 1}
 	d := xml.NewDecoder(limited)
 	d.CharsetReader = declaredCharset
 	document := &xmlNode{kind: xpath.RootNode}
 	b := xmlBuilder{at: document}
 	for {
+		meter.signs = 0
 		token, err := d.RawToken()
 		if err == nil {
 			err = b.take(token)

@@ -2,6 +2,7 @@ package apoc
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -11,6 +12,12 @@ import (
 	"graticule/graph"
 )
 
+var (
+	xpathLiteral = regexp.MustCompile(`"[^"]*"|'[^']*'`)
+	// The library also has these functions of XPath 2.0. Nested, they make texts of exponential size.
+	xpathGrowing = regexp.MustCompile(`(replace|string-join)[\s\p{Z}\v\x{85}]*\(`)
+)
+
 // selected evaluates an XPath 1.0 expression on a document, and returns its elements and attributes in document order.
 func (n *xmlNode) selected(c *fn.Context, path string) (found []*xmlNode, err error) {
 	invalid := func(why any) error {
@@ -18,6 +25,17 @@ func (n *xmlNode) selected(c *fn.Context, path string) (found []*xmlNode, err er
 	}
 	if len(path) > pathMax {
 		return nil, invalid(fmt.Sprintf("it has more than %d bytes", pathMax))
+	}
+	code := xpathLiteral.ReplaceAllString(path, "''")
+	if m := xpathGrowing.FindStringSubmatch(code); m != nil {
+		return nil, invalid(m[1] + "() is no function of XPath 1.0")
+	}
+	if strings.Contains(code, "concat") { // each argument may be the text of the whole document
+		var text int64
+		n.walk(func(x *xmlNode) { text += int64(len(x.text)) })
+		if err := fits(c, 2*text*int64(1+strings.Count(code, ","))); err != nil {
+			return nil, err
+		}
 	}
 	defer func() { // the library panics on operands of the wrong type
 		if why := recover(); why != nil {
