@@ -66,10 +66,13 @@ func exportGraph(c *call) error {
 	}
 	e.p, e.run = p, c.session.Runner()
 	named := value(fields{"name": e.database}).AsMap()
-	if _, err := e.run(c.Context, "system", "CREATE DATABASE $name WAIT", named); err != nil {
+	if err := e.createDatabase(named); err != nil {
 		return err
 	}
-	if err = e.copyNodes(keys); err == nil {
+	if err = context.Cause(c.Context); err == nil {
+		err = e.copyNodes(keys)
+	}
+	if err == nil {
 		err = e.copyRelationships()
 	}
 	if err != nil { // half a copy must not be taken for the graph
@@ -86,6 +89,16 @@ func exportGraph(c *call) error {
 		"relationshipTypeCount": len(p.Relationships), "nodePropertyCount": e.nodeProperties,
 		"relationshipPropertyCount": e.relationshipProperties, "writeMillis": time.Since(c.job.began),
 	})
+}
+
+// createDatabase outlives the call for a while: only its answer tells whether there is a new database to drop.
+func (e *export) createDatabase(named *graph.Map) error {
+	ctx, cancel := context.WithCancel(context.WithoutCancel(e.Context))
+	defer cancel()
+	stop := context.AfterFunc(e.Context, func() { time.AfterFunc(retryFor, cancel) })
+	defer stop()
+	_, err := e.run(ctx, "system", "CREATE DATABASE $name WAIT", named)
+	return err
 }
 
 // send runs a statement on batches of n rows. row also says how many values it has made.

@@ -1,6 +1,7 @@
 package gds_test
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"testing"
@@ -23,6 +24,19 @@ func TestExportCopiesTheGraphOrLeavesNothing(t *testing.T) {
 	s.expect(export, "[[3 2 6 1]]")
 	s.exported.expect("MATCH (n) RETURN n.k, labels(n), n.title ORDER BY n.k", "[[1 [A`b] a] [2 [A`b C] ?] [3 [C] ?]]")
 	s.exported.expect("MATCH (a)-[r:T]->(b) RETURN a.k, b.k, r.w ORDER BY a.k", "[[1 2 0.5] [2 2 <nil>]]")
+}
+
+func TestExportThatEndsWhileItsDatabaseStartsLeavesNothing(t *testing.T) {
+	s := newServer(t, gds.Limits{})
+	s.rows("CREATE ()")
+	s.rows("CALL gds.graph.project('g', '*', '*')")
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	s.commanded = cancel
+	_, err := s.run(ctx, "CALL gds.graph.export('g', {dbName: 'copy'})", nil)
+	if got := fmt.Sprint(s.commands); err == nil || got != "[CREATE DATABASE $name WAIT DROP DATABASE $name]" {
+		t.Errorf("got %v after %s", err, got)
+	}
 }
 
 func TestAlgorithmsTakeGraphsWithoutNodesOrRelationships(t *testing.T) {

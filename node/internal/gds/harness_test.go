@@ -24,8 +24,9 @@ type server struct {
 	network map[string]*server
 	caller  gds.Caller
 
-	exported *server
-	commands []string
+	exported  *server
+	commanded func() // called within each command; may be nil
+	commands  []string
 }
 
 func user(name string) gds.Caller {
@@ -71,7 +72,10 @@ func (s *server) Runner() gds.Runner {
 	return func(ctx context.Context, database, statement string, params *graph.Map) (column []graph.Value, _ error) {
 		if database == "system" {
 			s.commands = append(s.commands, statement)
-			return nil, nil
+			if s.commanded != nil {
+				s.commanded()
+			}
+			return nil, ctx.Err()
 		}
 		if s.exported == nil {
 			return nil, errors.New("unreachable")
