@@ -16,7 +16,6 @@ import (
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 
 	"graticule/node"
-
 	"graticule/telemetry"
 )
 
