@@ -177,7 +177,7 @@ func (s seek) varies() bool { return len(s.deps) > 0 || slices.ContainsFunc(s.ei
 // beside returns a planner for another pattern, whose plan is valid as long as that of pl.
 func (pl *planner) beside(p *pattern) *planner {
 	other := newPlanner(pl.r, p)
-	other.stats = pl.stats
+	other.planning, other.stats = pl.planning, pl.stats
 	return other
 }
 

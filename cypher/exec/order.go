@@ -80,13 +80,14 @@ func (p *pattern) planFor(r *run) *planned {
 		pl.ops, pl.ordered = now.order()
 		pl.asked, pl.watched = now.stats, now.watched
 	}
+	pl.asked.r = nil // see planning
 	p.planned.Store(pl)
 	return pl
 }
 
 // planner translates a pattern for package plan, and the plan into steps.
 type planner struct {
-	r       *run
+	*planning
 	p       *pattern
 	own     map[int]bool // slots that solving fills
 	at      map[int]int  // elements of the query by slot
@@ -95,7 +96,8 @@ type planner struct {
 }
 
 func newPlanner(r *run, p *pattern) *planner {
-	pl := &planner{r: r, p: p, own: p.ownSlots(), at: map[int]int{}, stats: newStatistics(r)}
+	stats := newStatistics(r)
+	pl := &planner{planning: stats.planning, p: p, own: p.ownSlots(), at: map[int]int{}, stats: stats}
 	for i, n := range p.nodes {
 		pl.at[n.slot] = i
 	}

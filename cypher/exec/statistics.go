@@ -7,10 +7,14 @@ import (
 	"graticule/graph"
 )
 
+// planning lends a run to the planners of one pattern. A plan is cached, and with it whatever its steps refer to, so r is
+// cleared once the plan is made: it would keep the run's parameters, its writes and its version of the whole graph.
+type planning struct{ r *run }
+
 // statistics answers a planner from the graph of a run, and notes what was
 // asked: the plan is good as long as the answers stay about the same.
 type statistics struct {
-	r       *run
+	*planning
 	nodes   map[string]int64
 	rels    map[string]int64
 	degrees map[string]float64
@@ -19,7 +23,7 @@ type statistics struct {
 var _ plan.Statistics = (*statistics)(nil)
 
 func newStatistics(r *run) *statistics {
-	return &statistics{r: r, nodes: map[string]int64{}, rels: map[string]int64{}, degrees: map[string]float64{}}
+	return &statistics{&planning{r}, map[string]int64{}, map[string]int64{}, map[string]float64{}}
 }
 
 func (s *statistics) Nodes(label string) float64 { return asked(s.nodes, label, s.r.nodesOf) }
