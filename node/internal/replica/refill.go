@@ -18,6 +18,7 @@ import (
 	"graticule/node/internal/lifecycle"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
+	"graticule/replication"
 	"graticule/replication/consensus"
 	"graticule/replication/stream"
 	"graticule/transport"
@@ -63,8 +64,8 @@ func (n *Set) refill(ctx context.Context, def *catalog.Database, member consensu
 	if _, err := os.Stat(kept); err == nil {
 		lost = fmt.Errorf("%w; the damaged store is kept in %s", lost, kept)
 	}
-	if len(n.otherPrimaries(def.ID)) == 0 {
-		return fmt.Errorf("%w; no other primary is up to copy it from: start one, or recreate the database from a secondary or a backup", lost)
+	if obstacle := refillObstacle(len(n.otherPrimaries(def.ID)), n.FormatLevel()); obstacle != "" {
+		return fmt.Errorf("%w; %s", lost, obstacle)
 	}
 	job := &refill{fmt.Errorf("%w; it is being copied from another primary", lost), make(chan func() error)}
 	n.refills.running.Store(def.ID, job)
@@ -75,6 +76,17 @@ func (n *Set) refill(ctx context.Context, def *catalog.Database, member consensu
 		}
 	})
 	return job.status
+}
+
+// refillObstacle returns why a store cannot be copied now, or "".
+func refillObstacle(otherPrimaries int, level replication.FormatLevel) string {
+	switch {
+	case otherPrimaries == 0:
+		return "no other primary is up to copy it from: start one, or recreate the database from a secondary or a backup"
+	case level < replication.Level3: // older servers lack the operation "configuration"
+		return "it is copied from another primary once the cluster has format level 3: finish the upgrade"
+	}
+	return ""
 }
 
 func (n *Set) otherPrimaries(database string) []string {
