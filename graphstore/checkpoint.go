@@ -1,6 +1,7 @@
 package graphstore
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -36,7 +37,44 @@ func (s *Store) Checkpoint(dir string) (replication.Position, error) {
 	if err != nil {
 		return replication.Position{}, fmt.Errorf("checkpoint store: %w", err)
 	}
+	if s.pages.Load().schedule.backlog > 0 { // a start after a crash then reads no record from the shared tables
+		s.requestManifest()
+	}
 	return s.Applied(), nil
+}
+
+// VitalTables names at most vitalMax bytes, and counts a table as at least vitalTableMin to bound their number.
+const (
+	vitalMax      = 32 << 20
+	vitalTableMin = 64 << 10
+)
+
+// VitalTables returns the file names of the tables that Open reads before it has pages to repair them from: those with
+// metadata, and all of a store that is too small to keep its pages. A snapshot should not share these with the store.
+func (s *Store) VitalTables() (names []string) {
+	s.applyMu.Lock()
+	defer s.applyMu.Unlock()
+	if s.restoring {
+		return nil
+	}
+	levels, err := s.db.SSTables()
+	if err != nil { // one is missing, and no snapshot succeeds before its repair
+		return nil
+	}
+	tables, small := slices.Concat(levels...), s.small()
+	slices.SortFunc(tables, func(a, b pebble.SSTableInfo) int { return cmp.Compare(a.Size, b.Size) })
+	var size uint64
+	for _, t := range tables {
+		first, last := t.Smallest.UserKey, t.Largest.UserKey
+		if !small && isRecordKey(first) && first[0] == last[0] || slices.Contains(names, tableName(t)) {
+			continue
+		}
+		if size += max(t.Size, vitalTableMin); size > vitalMax {
+			break
+		}
+		names = append(names, tableName(t))
+	}
+	return names
 }
 
 var errShortLog = errors.New("its write-ahead log cannot be read to the end")

@@ -54,6 +54,10 @@ func TestLargeRecordsAreStoredInChunks(t *testing.T) {
 		if size := longestValue(t, s); size > chunkSize {
 			t.Errorf("step %d: Pebble holds a value of %d bytes", step, size)
 		}
+		looked := must[row](t)(new(recordReader).lookUp(s.db, recordKey(prefixNode, uint64(node))))
+		if looked != plain.store.state.Load().nodes.get(uint64(node)) {
+			t.Errorf("step %d: a lookup gives another node", step)
+		}
 		middle := chunkKey(recordKey(prefixNode, uint64(node)), 2) // a repair of a table that has only some chunks
 		span := pebble.KeyRange{Start: middle, End: append(bytes.Clone(middle), 0)}
 		if err := errors.Join(s.rewrite(t.Context(), span, s.withoutApply), s.Close(), cfg.folder().removePages()); err != nil {

@@ -180,7 +180,24 @@ func reconcile[ID ~uint64](db *pebble.DB, prefix byte, rows *rowTable, f *paged.
 }
 
 // readRecords calls put with the row of each id, "" if it has no record.
-func readRecords[ID ~uint64](db *pebble.DB, prefix byte, ascending []ID, put func(ID, row)) (err error) {
+func readRecords[ID ~uint64](db *pebble.DB, prefix byte, ascending []ID, put func(ID, row)) error {
+	if seekRecords(db, prefix, ascending, put) == nil {
+		return nil
+	}
+	// An iterator reads every table that overlaps a key. A lookup ends at the newest version, and so gets past damage in
+	// older tables, which the pages can then repair. Only behind a deletion does Pebble read on.
+	var records recordReader
+	for _, id := range ascending {
+		r, err := records.lookUp(db, recordKey(prefix, uint64(id)))
+		if err != nil {
+			return err
+		}
+		put(id, r)
+	}
+	return nil
+}
+
+func seekRecords[ID ~uint64](db *pebble.DB, prefix byte, ascending []ID, put func(ID, row)) (err error) {
 	it, err := db.NewIter(nil)
 	if err != nil {
 		return err

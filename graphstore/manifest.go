@@ -61,6 +61,11 @@ func (s *Store) addBacklog(n int) {
 	})
 }
 
+// requestManifest has a manifest written as soon as the schedule allows. The caller holds applyMu.
+func (s *Store) requestManifest() {
+	s.addBacklog(max(manifestBacklog-s.pages.Load().schedule.backlog, 0))
+}
+
 // refreshManifest writes a manifest unless the store is small, and reports whether nothing is left to do.
 func (s *Store) refreshManifest() bool {
 	if s.small() {

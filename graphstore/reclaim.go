@@ -108,7 +108,7 @@ func (s *Store) reclaimPages(ctx context.Context) error {
 	usage := file.Usage()
 	worthwhile := max(garbageMin, usage.Live/garbageShare)
 	if usage.Held >= worthwhile {
-		s.withoutApply(func() { s.addBacklog(max(manifestBacklog-s.pages.Load().schedule.backlog, 0)) })
+		s.withoutApply(s.requestManifest)
 	}
 	if usage.Loose < worthwhile {
 		return nil

@@ -2,6 +2,7 @@ package graphstore
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -97,6 +98,39 @@ func (rr *recordReader) readChunked(it *pebble.Iterator) (r row, err error) {
 		return "", fmt.Errorf("key %x: %w", key, err)
 	}
 	return r, nil
+}
+
+// lookUp is read for a key, and returns "" if it has no record.
+func (rr *recordReader) lookUp(db *pebble.DB, key []byte) (r row, err error) {
+	record, err := appendStored(nil, db, key)
+	if errors.Is(err, pebble.ErrNotFound) {
+		return "", nil
+	}
+	if err == nil && isChunked(key, record) {
+		size, _ := binary.Uvarint(record[1:])
+		record = nil
+		for number := 0; uint64(len(record)) < size && err == nil; number++ {
+			if record, err = appendStored(record, db, chunkKey(key, number)); errors.Is(err, pebble.ErrNotFound) {
+				err = fmt.Errorf("%w: chunk %d is missing", ErrDamaged, number)
+			}
+		}
+	}
+	if err == nil {
+		r, err = rr.decode(key[0], record)
+	}
+	if err != nil {
+		return "", fmt.Errorf("key %x: %w", key, err)
+	}
+	return r, nil
+}
+
+func appendStored(dst []byte, db *pebble.DB, key []byte) ([]byte, error) {
+	value, closer, err := db.Get(key)
+	if err != nil {
+		return dst, err
+	}
+	dst = append(dst, value...)
+	return dst, closer.Close()
 }
 
 func (rr *recordReader) decode(prefix byte, record []byte) (row, error) {

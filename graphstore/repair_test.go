@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/cockroachdb/pebble/v2"
+
 	"graticule/graph"
 	"graticule/graphstore/internal/paged"
 	"graticule/internal/durable"
@@ -164,6 +166,53 @@ func TestTablesDamagedBeforeOpen(t *testing.T) {
 		if repaired == 0 {
 			t.Errorf("no %s table was repaired", name)
 		}
+	}
+}
+
+// After a crash Open reads the records that were updated since the manifest, whose older versions are in the tables.
+func TestOpenNeedsOnlyTheVitalTables(t *testing.T) {
+	r := newRig(t, 12, 1<<30)
+	m := newModel(r.fixture)
+	r.grow(t, m, 600)
+	crashed := newPatient(t, r)
+	r.commit(r.change(func(tx *Tx) {
+		nodes := &tx.base.nodes
+		for id, ok := nodes.Next(0); ok; id, ok = nodes.Next(id + 1) {
+			noError(t, setText(tx, graph.NodeID(id), "later"))
+		}
+	}))
+	noError(t, crashed.open())
+	must[[]replication.Result](t)(crashed.Apply(r.log))
+	crashed.quiesce()
+	noError(t, errors.Join(crashed.save(), crashed.db.LogData(nil, pebble.Sync)))
+	vital := crashed.VitalTables()
+	if len(vital) == 0 || len(vital) >= len(crashed.files("*.sst")) {
+		t.Fatalf("%v are vital, of %v", vital, crashed.files("*.sst"))
+	}
+	for name, damage := range fileDamages {
+		for _, table := range crashed.files("*.sst") {
+			if table = filepath.Base(table); slices.Contains(vital, table) {
+				continue
+			}
+			p := crashed.clone()
+			noError(t, damage(filepath.Join(p.cfg.Dir, table)))
+			if err := p.open(); err != nil {
+				t.Fatalf("%s %s: %v", table, name, err)
+			}
+			_ = p.scrub() // unless the repair was quicker
+			p.await(Repaired)
+			p.requireSound()
+		}
+	}
+	noError(t, crashed.Close())
+}
+
+func TestAllTablesOfASmallStoreAreVital(t *testing.T) {
+	f := newFixture(t)
+	f.commit(f.change(func(tx *Tx) { must[graph.NodeID](t)(tx.CreateNode(nil)) }))
+	noError(t, errors.Join(f.store.save(), f.store.db.Flush()))
+	if vital, all := f.store.VitalTables(), must[[]string](t)(f.store.tableNames()); len(all) < 2 || len(vital) != len(all) {
+		t.Errorf("%v are vital, of %v", vital, all)
 	}
 }
 

@@ -73,7 +73,44 @@ func archiveSize(files []linkedFile) int64 {
 	return size
 }
 
-func (k *snapshotSink) link(dir string) error { return k.adopt(dir, false) }
+// Vital is a state machine that cannot open, and so cannot repair itself, if certain tables are damaged.
+type Vital interface {
+	// VitalTables returns their file names. Snapshots copy these instead of sharing them, so they should be small.
+	VitalTables() []string
+}
+
+func (k *snapshotSink) link(dir string) error {
+	if err := k.store.unshare(dir); err != nil {
+		return fmt.Errorf("copy a table: %w", err)
+	}
+	return k.adopt(dir, false)
+}
+
+// unshare replaces the vital tables of a checkpoint by copies, as far as there is room.
+func (s *snapshotStore) unshare(dir string) error {
+	if s.vital == nil {
+		return nil
+	}
+	for _, name := range s.vital.VitalTables() {
+		path := filepath.Join(dir, name)
+		info, err := os.Stat(path)
+		if errors.Is(err, os.ErrNotExist) { // newer than the checkpoint
+			continue
+		} else if err != nil {
+			return err
+		}
+		if !hasOtherName(info) || s.room.Fits(info.Size()) != nil {
+			continue
+		}
+		if err := vfs.Copy(vfs.Default, path, path+unfinished); err != nil {
+			return err
+		}
+		if err := os.Rename(path+unfinished, path); err != nil {
+			return err
+		}
+	}
+	return nil
+}
 
 // adopt moves the checkpoint in dir into the snapshot. It verifies the tables that the previous snapshot does not have;
 // the scrub reads the others. The tables of a received checkpoint are about to be shared with the store.

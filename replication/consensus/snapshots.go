@@ -39,6 +39,7 @@ type snapshotStore struct {
 	room    *room.Watch
 	logger  *slog.Logger
 	damaged func() // called when a snapshot was discarded; may be nil
+	vital   Vital  // may be nil
 
 	// staged is the folder that the next sink takes over if nothing was written to it.
 	staged atomic.Pointer[string]
@@ -66,6 +67,7 @@ func openSnapshots(life context.Context, cfg Config) (*snapshotStore, error) {
 	s := &snapshotStore{
 		life: life, dir: filepath.Join(cfg.Dir, "snapshots"), level: cfg.Level, room: cfg.Log.cfg.Room, logger: cfg.Logger,
 	}
+	s.vital, _ = cfg.Machine.(Vital)
 	if err := durable.Folder(s.dir); err != nil {
 		return nil, fmt.Errorf("make snapshot folder: %w", err)
 	}

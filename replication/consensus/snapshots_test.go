@@ -289,6 +289,30 @@ func expectSnapshot(t *testing.T, s raft.SnapshotStore, want []byte) {
 	}
 }
 
+type vitalTables []string
+
+func (v vitalTables) VitalTables() []string { return v }
+
+func TestASnapshotOutlivesDamageInVitalTables(t *testing.T) {
+	store, dir := t.TempDir(), filepath.Join(t.TempDir(), "checkpoint")
+	db := must(pebble.Open(store, &pebble.Options{DisableAutomaticCompactions: true, FormatMajorVersion: pebble.FormatValueSeparation}))
+	for _, key := range []string{"a", "b"} {
+		must(0, errors.Join(db.Set([]byte(key), nil, pebble.NoSync), db.Flush()))
+	}
+	must(0, errors.Join(db.Checkpoint(dir), db.Close()))
+	var archive bytes.Buffer
+	must(0, replication.Pack(&archive, dir))
+	files := must(filepath.Glob(filepath.Join(store, "*.sst")))
+	s := storeOn(t, t.TempDir(), replication.Level3, nil)
+	s.vital = vitalTables{filepath.Base(files[0]), "999999.sst"}
+	must(0, must(s.create(someMeta)).save(dir))
+	if snap := s.newest(); snap.pinned() > 0 || !sameFile(files[1], filepath.Join(snap.content(), filepath.Base(files[1]))) {
+		t.Errorf("the other table is not shared, or the copy counts as garbage: %+v", snap.Files)
+	}
+	must(0, os.Truncate(files[0], 0))
+	expectSnapshot(t, s, archive.Bytes())
+}
+
 // Release 0.2.0 reads and writes snapshots with the library's store.
 func TestArchivesAreThoseOfTheLibrary(t *testing.T) {
 	dir := t.TempDir()

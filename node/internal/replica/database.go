@@ -179,6 +179,9 @@ func (n *Set) openDatabase(ctx context.Context, def catalog.Database, role strin
 			return nil, errors.Join(err, d.Group.Close(), store.Close())
 		}
 	}
+	if damaged { // the store was restored by linking all tables of the snapshot, the vital ones too
+		d.Group.RenewSnapshot()
+	}
 	d.Door = commit.NewDoor(d.Group, store, time.Now, n.Traces)
 	d.wg.Go(func() { d.tendDamage(ctx) })
 	d.wg.Add(1)
