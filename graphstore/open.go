@@ -2,11 +2,11 @@ package graphstore
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
+	"math"
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -67,31 +67,31 @@ func checkFolder(dir folder) (torn, err error) {
 	if err != nil {
 		return nil, err
 	}
-	log, err := oldestNeededLog(manifest)
+	bounds, err := readReplayBounds(manifest)
 	if err == nil {
-		return nil, nil
+		return nil, checkLogs(dir, bounds)
 	}
 	torn = &durable.FileError{Path: desc.ManifestFilename, Err: err}
-	if !slices.Contains(names, fmt.Sprintf("%06d.log", log)) { // it is deleted only after a later edit was synced
+	if !slices.Contains(names, fmt.Sprintf("%06d.log", bounds.log)) { // it is deleted only after a later edit was synced
 		return torn, torn
 	}
 	return torn, nil
 }
 
-// oldestNeededLog returns the number of the first write-ahead log that the readable edits of Pebble's manifest ask to
-// replay. An edit begins with the comparer's name and that number, each optional and after its tag.
-func oldestNeededLog(manifest []byte) (log uint64, _ error) {
-	const tagComparer, tagLogNumber = 1, 2
+// readReplayBounds returns what the readable edits of Pebble's manifest say. An edit begins with the comparer's name and
+// some numbers, each optional and after its tag.
+func readReplayBounds(manifest []byte) (b replayBounds, _ error) {
+	const tagComparer, tagLogNumber, tagNextFile, tagLastSequence, tagPrevLogNumber = 1, 2, 3, 4, 9
 	for edits := record.NewReader(bytes.NewReader(manifest), 0); ; {
 		next, err := edits.Next()
 		if err == io.EOF {
-			return log, nil
+			return b, nil
 		} else if err != nil {
-			return log, err
+			return b, err
 		}
 		edit, err := io.ReadAll(next)
 		if err != nil {
-			return log, err
+			return b, err
 		}
 		r := reader{b: edit}
 		tag := r.uvarint()
@@ -99,8 +99,13 @@ func oldestNeededLog(manifest []byte) (log uint64, _ error) {
 			r.bytes()
 			tag = r.uvarint()
 		}
-		if tag == tagLogNumber {
-			log, _ = binary.Uvarint(r.b)
+		for ; tag == tagLogNumber || tag == tagPrevLogNumber || tag == tagNextFile; tag = r.uvarint() {
+			if number := r.uvarint(); tag == tagLogNumber {
+				b.log = number
+			}
+		}
+		if b.sequence = math.MaxInt64; tag == tagLastSequence { // behind other tags it stays unknown
+			b.sequence = r.uvarint()
 		}
 	}
 }
