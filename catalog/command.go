@@ -80,6 +80,9 @@ type Command struct {
 	Allocation    *Allocation    `json:"allocation,omitempty"`
 	AutoEnable    *bool          `json:"autoEnable,omitempty"`
 	Events        []Event        `json:"events,omitempty" level:"2"` // for the event log
+
+	DropComposite string     `json:"dropComposite,omitzero" level:"3"`
+	PutComposite  *Composite `json:"putComposite,omitzero" level:"3"` // create or replace
 }
 
 // Placement moves the copies of a database: its id and the servers from now on.

@@ -29,6 +29,8 @@ type State struct {
 
 	FormatLevel replication.FormatLevel `json:"formatLevel,omitempty"` // read it through Level
 	CloneName   string                  `json:"cloneName,omitempty"`   // of the last Command.Clone
+
+	Composites map[string]Composite `json:"composites,omitempty"` // by lower-case name
 }
 
 // recentMax is how many commands are known again when they come twice.
@@ -48,6 +50,9 @@ type Alias struct {
 	Name       string `json:"name"`
 	Target     string `json:"target"`               // name of a database
 	Properties []byte `json:"properties,omitempty"` // a map in the PackStream of docs/format/messages.md
+
+	// Composite is the database that the alias is a constituent of. Name then begins with it and a dot.
+	Composite string `json:"composite,omitzero" level:"3"`
 }
 
 // Role is a named set of privileges that users have.
@@ -136,6 +141,7 @@ func (s *State) clone() *State {
 	c := *s
 	c.Servers, c.Databases, c.Users = maps.Clone(s.Servers), maps.Clone(s.Databases), maps.Clone(s.Users)
 	c.Aliases, c.Roles = maps.Clone(s.Aliases), maps.Clone(s.Roles)
+	c.Composites = maps.Clone(s.Composites)
 	c.Dropped, c.DroppedServers = slices.Clone(s.Dropped), slices.Clone(s.DroppedServers)
 	return &c
 }

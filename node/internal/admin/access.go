@@ -20,11 +20,14 @@ func (a *administration) permitted(cmd ast.Command) error {
 		return nil
 	}
 	onDatabase := func(action string, t ast.Text) error {
-		d := a.state.Find(a.name(t))
+		d := a.state.Resolve(a.name(t))
 		if d == nil || g.Set.Database(action, d.Name, d.ID == g.Home) {
 			return nil
 		}
 		return auth.Forbidden("Permission has not been granted for %s.", g.Whoami())
+	}
+	if actions := a.compositeActions(cmd); actions != nil {
+		return all(actions...)
 	}
 	switch cmd := cmd.(type) {
 	case *ast.CreateDatabase:

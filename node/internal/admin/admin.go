@@ -22,8 +22,9 @@ type outcome struct {
 	updates int64
 	notes   []status.Notification
 
-	database *catalog.Database // to wait for, as wait says
-	wait     ast.Wait
+	database   *catalog.Database // to wait for, as wait says
+	wait       ast.Wait
+	everywhere bool // the database is a composite
 }
 
 // Admin executes a command that changes the catalog.
@@ -35,7 +36,11 @@ func (c *commander) Admin(ctx context.Context, cmd ast.Command, params *graph.Ma
 	})
 	if err == nil && out.wait.Wait {
 		var arrivals []arrival
-		arrivals, err = c.wait(ctx, out.database, out.wait)
+		if out.everywhere {
+			arrivals, err = c.waitEverywhere(ctx, out.wait)
+		} else {
+			arrivals, err = c.wait(ctx, out.database, out.wait)
+		}
 		out.tell(arrivals, version)
 	}
 	return cypher.AdminResult{Columns: out.columns, Rows: out.rows, Updates: out.updates, Notes: out.notes}, err

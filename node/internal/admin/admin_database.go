@@ -36,21 +36,28 @@ const databaseLimit = 100
 func (a *administration) createDatabase(cmd *ast.CreateDatabase) (outcome, error) {
 	who := a.name(cmd.Name)
 	old := a.state.Database(who)
+	if c, ok := a.state.Composite(who); ok {
+		old = c.Definition()
+	}
 	switch {
 	case !DatabaseNamed(who):
 		return outcome{}, status.New(status.ArgumentError, "22N05", "Database name '%s' is invalid: %s.", who, DatabaseNameRule)
-	case cmd.Composite:
-		return outcome{}, status.New(status.UnsupportedOperation, "51N26", "Composite databases are not available.")
 	case cmd.OrReplace && cmd.IfNotExists:
 		return outcome{}, status.New(status.SyntaxError, "42N14", "Failed to create the specified database '%s': cannot have both `OR REPLACE` and `IF NOT EXISTS`.", who)
 	case (old != nil || a.state.Aliases[strings.ToLower(who)] != nil) && cmd.IfNotExists:
 		return outcome{}, nil
 	case a.state.Aliases[strings.ToLower(who)] != nil:
-		return outcome{}, status.New("Neo.ClientError.Database.ExistingAliasFound", "42N11", "Failed to create the specified database '%s': An alias with this name exists.", who)
+		return outcome{}, status.New(existingAlias, "42N11", "Failed to create the specified database '%s': An alias with this name exists.", who)
 	case old != nil && !cmd.OrReplace:
 		return outcome{}, status.New("Neo.ClientError.Database.ExistingDatabaseFound", "42N11", "Failed to create the specified database '%s': Database already exists.", who)
-	case old == nil && len(a.state.Databases) >= databaseLimit:
+	case old == nil && len(a.state.Databases)+len(a.state.Composites) >= databaseLimit:
 		return outcome{}, status.New("Neo.ClientError.Database.DatabaseLimitReached", "51N55", "Failed to create the specified database '%s': there are %d databases, which is the limit.", who, databaseLimit)
+	}
+	if err := a.checkCompositeNames(cmd); err != nil {
+		return outcome{}, err
+	}
+	if cmd.Composite {
+		return a.createComposite(cmd)
 	}
 	seed, err := databaseOptions(cmd.Options, a.params)
 	if err != nil {
@@ -77,7 +84,11 @@ func (a *administration) createDatabase(cmd *ast.CreateDatabase) (outcome, error
 			return outcome{}, err
 		}
 	}
-	out, err := a.change(catalog.Command{CreateDatabase: d, ReplaceExisting: cmd.OrReplace})
+	create := catalog.Command{CreateDatabase: d, ReplaceExisting: cmd.OrReplace}
+	if a.isComposite(cmd.Name) {
+		create = catalog.Command{DropComposite: who}.Then(create)
+	}
+	out, err := a.change(create)
 	out.notes, out.database, out.wait = a.placementNotes(d, cmd.Wait), d, cmd.Wait
 	return out, err
 }
@@ -142,6 +153,9 @@ func (a *administration) find(t ast.Text, verb string) (*catalog.Database, error
 }
 
 func (a *administration) alterDatabase(cmd *ast.AlterDatabase) (outcome, error) {
+	if c, ok := a.state.Composite(a.name(cmd.Name)); ok {
+		return a.alterComposite(c, cmd)
+	}
 	if cmd.IfExists && a.state.Find(a.name(cmd.Name)) == nil {
 		return outcome{}, nil
 	}
@@ -209,6 +223,9 @@ func (a *administration) alter(x *catalog.Database, w ast.Wait) (outcome, error)
 }
 
 func (a *administration) setOffline(t ast.Text, w ast.Wait, offline bool) (outcome, error) {
+	if c, ok := a.state.Composite(a.name(t)); ok {
+		return a.setCompositeStopped(c, w, offline)
+	}
 	verb := "start"
 	if offline {
 		verb = "stop"
@@ -223,6 +240,9 @@ func (a *administration) setOffline(t ast.Text, w ast.Wait, offline bool) (outco
 }
 
 func (a *administration) dropDatabase(cmd *ast.DropDatabase) (outcome, error) {
+	if c, ok := a.state.Composite(a.name(cmd.Name)); ok {
+		return a.dropComposite(c, cmd)
+	}
 	d := a.state.Database(a.name(cmd.Name))
 	switch {
 	case d == nil && a.state.Aliases[strings.ToLower(a.name(cmd.Name))] != nil:
@@ -232,12 +252,14 @@ func (a *administration) dropDatabase(cmd *ast.DropDatabase) (outcome, error) {
 	case d == nil:
 		_, err := a.find(cmd.Name, "delete")
 		return outcome{}, err
+	case cmd.Composite:
+		return outcome{}, status.New(invalidTarget, "42N00", "Failed to delete the specified composite database '%s': Database is not composite.", d.Name)
 	case cmd.Dump:
 		return outcome{}, status.New(status.UnsupportedOperation, "51N26", "DUMP DATA is not available: make a backup with 'graticule backup %s' first.", d.Name)
 	}
 	aliases := a.state.AliasesOf(d.Name)
 	if len(aliases) > 0 && !cmd.Cascade {
-		return outcome{}, status.New("Neo.DatabaseError.Statement.ExecutionFailed", "42N82", "Failed to delete the specified database '%s': Database has one or more aliases. Drop the aliases '%s' before dropping the database, or add CASCADE ALIASES.", d.Name, strings.Join(aliases, "', '"))
+		return outcome{}, hasAliases(d.Name, aliases)
 	}
 	out, err := a.change(catalog.Command{DropDatabase: d.Name, DropAliases: aliases})
 	out.database, out.wait = d, cmd.Wait
@@ -248,20 +270,21 @@ func (a *administration) createAlias(cmd *ast.CreateAlias) (outcome, error) {
 	who := a.name(cmd.Name)
 	old := a.state.Aliases[strings.ToLower(who)]
 	switch {
-	case !aliasName.MatchString(who) || strings.HasPrefix(strings.ToLower(who), "system"):
+	case !a.aliasNamed(who):
 		return outcome{}, status.New(status.ArgumentError, "22N05", "Alias name '%s' is invalid: a name has 1 to 65 characters (letters, digits, dots, dashes, underscores), begins with a letter, and does not begin with 'system'.", who)
 	case cmd.Remote:
 		return outcome{}, status.New(status.UnsupportedOperation, "51N26", "Aliases of databases in other clusters are not available.")
 	case cmd.OrReplace && cmd.IfNotExists:
 		return outcome{}, status.New(status.SyntaxError, "42N14", "Failed to create the specified database alias '%s': cannot have both `OR REPLACE` and `IF NOT EXISTS`.", who)
-	case cmd.IfNotExists && (old != nil || a.state.Database(who) != nil):
+	case cmd.IfNotExists && (old != nil || a.state.Database(who) != nil || a.isComposite(cmd.Name)):
 		return outcome{}, nil
-	case a.state.Database(who) != nil:
+	case a.state.Database(who) != nil || a.isComposite(cmd.Name):
 		return outcome{}, status.New("Neo.ClientError.Database.ExistingDatabaseFound", "42N11", "Failed to create the specified database alias '%s': Database exists with that name.", who)
 	case old != nil && !cmd.OrReplace:
 		return outcome{}, status.New("Neo.ClientError.Database.ExistingAliasFound", "42N11", "Failed to create the specified database alias '%s': Database alias already exists.", who)
 	}
-	return a.putAlias("create", &catalog.Alias{Name: strings.ToLower(who)}, &cmd.Target, cmd.Properties)
+	composite, _ := a.state.Namespace(who)
+	return a.putAlias("create", &catalog.Alias{Name: strings.ToLower(who), Composite: composite.Name}, &cmd.Target, cmd.Properties)
 }
 
 // putAlias completes an alias and writes it.
@@ -269,6 +292,8 @@ func (a *administration) putAlias(verb string, alias *catalog.Alias, target *ast
 	if target != nil {
 		d := a.state.Database(a.name(*target))
 		switch {
+		case a.isComposite(*target):
+			return outcome{}, status.New(invalidTarget, "42NA6", "Failed to %s the specified database alias '%s': Database '%s' is composite.", verb, alias.Name, a.name(*target))
 		case a.state.Aliases[strings.ToLower(a.name(*target))] != nil:
 			return outcome{}, status.New(status.DatabaseNotFound, "22N51", "Failed to %s the specified database alias '%s': Target database '%s' is an alias itself.", verb, alias.Name, a.name(*target))
 		case d == nil:
@@ -346,16 +371,10 @@ func topology(t *ast.Topology, params *graph.Map, p, s int) (int, int, error) {
 // after is in one of its own.
 func (c *commander) wait(ctx context.Context, d *catalog.Database, w ast.Wait) ([]arrival, error) {
 	n := c.n
-	if c.t.Draft() != nil {
-		if err := c.t.Draft().commit(ctx, c); err != nil {
-			return nil, adminFailure(err)
-		}
+	until, err := c.beginWait(ctx, w)
+	if err != nil {
+		return nil, err
 	}
-	limit := 300 * time.Second
-	if w.Seconds > 0 {
-		limit = time.Duration(w.Seconds) * time.Second
-	}
-	until := time.Now().Add(limit)
 	for {
 		state, _ := n.Catalog.State()
 		now := state.ByID(d.ID)
@@ -385,6 +404,20 @@ func (c *commander) wait(ctx context.Context, d *catalog.Database, w ast.Wait) (
 			return nil, context.Cause(ctx)
 		}
 	}
+}
+
+// beginWait commits the transaction and returns the deadline of WAIT.
+func (c *commander) beginWait(ctx context.Context, w ast.Wait) (time.Time, error) {
+	if c.t.Draft() != nil {
+		if err := c.t.Draft().commit(ctx, c); err != nil {
+			return time.Time{}, adminFailure(err)
+		}
+	}
+	limit := 300 * time.Second
+	if w.Seconds > 0 {
+		limit = time.Duration(w.Seconds) * time.Second
+	}
+	return time.Now().Add(limit), nil
 }
 
 // arrival tells whether a server has done what WAIT waits for.

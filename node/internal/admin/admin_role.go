@@ -224,7 +224,7 @@ func (a *administration) privilegesOf(cmd *ast.GrantPrivilege) ([]privilege.Priv
 		graphs = []string{privilege.HomeGraph}
 	}
 	for _, t := range cmd.Graphs {
-		d := a.state.Find(a.name(t))
+		d := a.state.Resolve(a.name(t))
 		if d == nil && cmd.Verb != "REVOKE" && !strings.EqualFold(a.name(t), "system") {
 			return nil, status.New(status.DatabaseNotFound, "22N51", "Failed to %s a privilege: Database '%s' does not exist.", strings.ToLower(cmd.Verb), a.name(t))
 		}

@@ -43,7 +43,7 @@ func (a *administration) createUser(cmd *ast.CreateUser) (outcome, error) {
 
 // homeless gives the hint that the home database of a user is not there, if it is not.
 func (a *administration) homeless(u *catalog.User) []status.Notification {
-	if u.Home == "" || a.state.Find(u.Home) != nil {
+	if u.Home == "" || a.state.Resolve(u.Home) != nil {
 		return nil
 	}
 	return []status.Notification{notice.HomeDatabaseNotFound(u.Home)}

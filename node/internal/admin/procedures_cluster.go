@@ -98,7 +98,7 @@ func (n *Service) Procedures() []*exec.Procedure {
 			return nil, of(c).setting(c.Context, catalog.Command{Allocation: &catalog.Allocation{Primaries: int(a[0].AsInt()), Secondaries: int(a[1].AsInt())}})
 		}).ForAdmins(),
 		exec.Declare("DBMS", "dbms.setDefaultDatabase(databaseName :: STRING) :: (result :: STRING)", "Sets the database of sessions that name none.", func(c *exec.ProcedureContext, a []graph.Value) ([][]graph.Value, error) {
-			d := of(c).view().Find(textOf(a[0]))
+			d := of(c).view().Resolve(textOf(a[0]))
 			if d == nil {
 				return nil, status.New(status.DatabaseNotFound, "22N51", "New default database %s does not exist.", textOf(a[0]))
 			}

@@ -38,14 +38,20 @@ func (c *commander) databases(ctx context.Context, cmd *ast.Show, params *graph.
 	n, g := c.n, c.t.Grants()
 	state := c.view()
 	st := n.Replicas.Statuses(ctx)
-	all := append(state.Sorted(), systemDatabase(state, st))
-	standard, home := state.Find(state.Default), state.Find(c.homeName())
+	all := state.Sorted()
+	for _, composite := range state.Composites {
+		all = append(all, composite.Definition())
+	}
+	slices.SortFunc(all, func(a, b *catalog.Database) int { return strings.Compare(a.Name, b.Name) })
+	all = append(all, systemDatabase(state, st))
+	is := func(d, other *catalog.Database) bool { return other != nil && d.ID == other.ID }
+	standard, home := state.Resolve(state.Default), state.Resolve(c.homeName())
 	all = slices.DeleteFunc(all, func(d *catalog.Database) bool {
 		switch {
 		case cmd.Kind == "DEFAULT DATABASE":
-			return d != standard
+			return !is(d, standard)
 		case cmd.Kind == "HOME DATABASE":
-			return d != home
+			return !is(d, home)
 		case cmd.Name != nil:
 			if who := name(*cmd.Name, params); !strings.EqualFold(d.Name, who) && (state.Find(who) == nil || d != state.Find(who)) {
 				return true
@@ -56,7 +62,7 @@ func (c *commander) databases(ctx context.Context, cmd *ast.Show, params *graph.
 	var rows [][]graph.Value
 	for _, d := range all {
 		for _, row := range c.copies(state, d, st) {
-			row := append(row[:12:12], append([]graph.Value{graph.Bool(d == standard), graph.Bool(d == home)}, row[12:]...)...)
+			row := append(row[:12:12], append([]graph.Value{graph.Bool(is(d, standard)), graph.Bool(is(d, home))}, row[12:]...)...)
 			if cmd.Kind != "DATABASES" {
 				row = slices.Delete(row, 12, 14)
 			}
@@ -94,6 +100,9 @@ func (c *commander) homeName() string {
 // copies gives the rows of one database without the columns default and home:
 // its copies where they belong, and those that are about to leave.
 func (c *commander) copies(state *catalog.State, d *catalog.Database, st map[string]map[string]replica.Status) [][]graph.Value {
+	if composite, ok := state.Composite(d.Name); ok {
+		return c.compositeRows(state, composite, st)
+	}
 	holders := d.Holders()
 	for _, srv := range state.Roster() {
 		if _, there := st[srv.ID][d.ID]; there && !slices.Contains(holders, srv.ID) {
@@ -185,7 +194,7 @@ func (c *commander) aliases(cmd *ast.Show, params *graph.Map) ([][]graph.Value, 
 				return nil, status.New(status.UnknownError, "50N42", "The properties of alias '%s' cannot be read.", a.Name)
 			}
 		}
-		rows = append(rows, []graph.Value{graph.String(a.Name), graph.Null, graph.String(a.Target), graph.String("local"), graph.Null, graph.Null, graph.Null, graph.Null, properties})
+		rows = append(rows, []graph.Value{graph.String(a.Name), textOrNull(a.Composite), graph.String(a.Target), graph.String("local"), graph.Null, graph.Null, graph.Null, graph.Null, properties})
 	}
 	SortByFirst(rows)
 	return rows, nil
@@ -216,7 +225,7 @@ func (c *commander) servers(ctx context.Context) [][]graph.Value {
 			}
 		}
 		if requested = append(requested, "system"); st[srv.ID] != nil {
-			hosting = append(hosting, "system")
+			hosting = append(hostingComposites(state, hosting), "system")
 		}
 		rows = append(rows, []graph.Value{
 			graph.String(srv.ID), graph.String(srv.Name), graph.String(srv.Bolt), graph.String(srv.HTTP), textOrNull(srv.HTTPS), graph.String(srv.State), graph.String(health), graph.Strings(hosting),

@@ -57,7 +57,7 @@ func (n *Authenticator) Grants(name string) (*Grants, error) {
 	if home == "" {
 		home = state.Default
 	}
-	if d := state.Find(home); d != nil {
+	if d := state.Resolve(home); d != nil {
 		g.Home = d.ID
 	}
 	n.grants.Store(name, g)
