@@ -39,6 +39,9 @@ type Config struct {
 	LeadersStay bool
 	LeaderTags  map[string]string
 
+	// MaxDatabases is how many databases the cluster may have besides system; 0 means 1,000.
+	MaxDatabases int
+
 	// Routing says where the transactions of clients run.
 	Routing routing.Config
 
@@ -211,6 +214,7 @@ func (c Config) withDefaults() Config {
 		c.User, c.Password = "neo4j", "neo4j"
 	}
 	c.SelfHealingGracePeriod = cmp.Or(c.SelfHealingGracePeriod, 5*time.Minute)
+	c.MaxDatabases = cmp.Or(c.MaxDatabases, 1000)
 	c.Logins.FailuresMax = cmp.Or(c.Logins.FailuresMax, 3)
 	c.Logins.LockTime = cmp.Or(c.Logins.LockTime, 5*time.Second)
 	c.Logins.PasswordMin = cmp.Or(c.Logins.PasswordMin, 8)

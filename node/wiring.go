@@ -107,6 +107,7 @@ func (n *Node) wire() {
 		ShowSettings: n.showSettings,
 		Config: admin.Config{
 			ReadOnly:          n.readOnly,
+			MaxDatabases:      func() int { return n.now().MaxDatabases },
 			LoginsPasswordMin: cfg.Logins.PasswordMin,
 		},
 	}

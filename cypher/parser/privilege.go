@@ -97,6 +97,7 @@ var phrases = []phrase{
 	{"COMPOSITE DATABASE MANAGEMENT", "composite_database_management", onDBMS, takesNothing},
 	{"CREATE COMPOSITE DATABASE", "create_composite_database", onDBMS, takesNothing},
 	{"DROP COMPOSITE DATABASE", "drop_composite_database", onDBMS, takesNothing},
+	{"ALTER COMPOSITE DATABASE", "alter_composite_database", onDBMS, takesNothing},
 	{"ALIAS MANAGEMENT", "alias_management", onDBMS, takesNothing},
 	{"CREATE ALIAS", "create_alias", onDBMS, takesNothing},
 	{"DROP ALIAS", "drop_alias", onDBMS, takesNothing},

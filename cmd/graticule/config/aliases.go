@@ -42,6 +42,7 @@ var aliases = map[string][]string{
 	"server.databases.default_to_read_only":     {"dbms.read_only"},
 	"dbms.security.cluster_status_auth_enabled": {"dbms.security.causal_clustering_status_auth_enabled"},
 	"internal.dbms.cypher_ip_blocklist":         {"unsupported.dbms.cypher_ip_blocklist"},
+	"dbms.max_databases":                        {"server.max_databases"},
 	"db.memory.transaction.max":                 {"dbms.memory.transaction.max_size"},
 	"dbms.memory.transaction.total.max":         {"dbms.memory.transaction.global_max_size"},
 }

@@ -73,7 +73,7 @@ var foreignGroups = []foreignGroup{
 	{slog.LevelWarn, "Everything is stored in server.directories.data; relative paths start at the working directory.", `
 		*.directories.transaction.logs.root *.directories.cluster_state *.directories.neo4j_home`},
 	{slog.LevelWarn, "This limit or behaviour is fixed.", `
-		*.import.csv.buffer_size=2097152 *.transaction_idle_timeout *.max_databases=100
+		*.import.csv.buffer_size=2097152 *.transaction_idle_timeout
 		db.shutdown_transaction_end_timeout dbms.cypher.forbid_exhaustive_shortestpath=false
 		dbms.cypher.forbid_shortestpath_common_nodes=true dbms.cypher.hints_error=false
 		dbms.cypher.lenient_create_relationship=false dbms.databases.seed_from_uri_providers

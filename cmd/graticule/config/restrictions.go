@@ -17,6 +17,8 @@ func restrictionSettings() []setting {
 			list(func(c *node.Config) *[]string { return &c.ReadOnly.Names }).whileRunning()},
 		{"server.databases.writable", "", "Exceptions to server.databases.default_to_read_only and read_only.",
 			list(func(c *node.Config) *[]string { return &c.ReadOnly.Writable }).whileRunning()},
+		{"dbms.max_databases", "1000", "How many databases, composites included and system not, CREATE DATABASE on this server allows.",
+			atLeast(1, func(c *node.Config) *int { return &c.MaxDatabases }).whileRunning()},
 		{"dbms.security.allow_csv_import_from_file_urls", "true", "Whether statements may read files in the import folder.",
 			negated(func(c *node.Config) *bool { return &c.Files.NoReads })},
 		{"apoc.import.file.enabled", "true", "Whether APOC procedures may read files in the import folder.",

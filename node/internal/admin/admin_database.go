@@ -30,9 +30,6 @@ func DatabaseNamed(name string) bool {
 	return databaseName.MatchString(name) && !strings.HasPrefix(strings.ToLower(name), "system")
 }
 
-// databaseLimit is how many databases a cluster may have, the system database not counted.
-const databaseLimit = 100
-
 func (a *administration) createDatabase(cmd *ast.CreateDatabase) (outcome, error) {
 	who := a.name(cmd.Name)
 	old := a.state.Database(who)
@@ -50,8 +47,8 @@ func (a *administration) createDatabase(cmd *ast.CreateDatabase) (outcome, error
 		return outcome{}, status.New(existingAlias, "42N11", "Failed to create the specified database '%s': An alias with this name exists.", who)
 	case old != nil && !cmd.OrReplace:
 		return outcome{}, status.New("Neo.ClientError.Database.ExistingDatabaseFound", "42N11", "Failed to create the specified database '%s': Database already exists.", who)
-	case old == nil && len(a.state.Databases)+len(a.state.Composites) >= databaseLimit:
-		return outcome{}, status.New("Neo.ClientError.Database.DatabaseLimitReached", "51N55", "Failed to create the specified database '%s': there are %d databases, which is the limit.", who, databaseLimit)
+	case old == nil && len(a.state.Databases)+len(a.state.Composites) >= a.n.Config.MaxDatabases():
+		return outcome{}, status.New("Neo.ClientError.Database.DatabaseLimitReached", "51N55", "Failed to create the specified database '%s': The total limit of %d databases is already reached. To create more, raise dbms.max_databases.", who, a.n.Config.MaxDatabases())
 	}
 	if err := a.checkCompositeNames(cmd); err != nil {
 		return outcome{}, err

@@ -11,6 +11,7 @@ import (
 	"graticule/cypher/ast"
 	"graticule/cypher/notice"
 	"graticule/node/internal/local"
+	"graticule/replication"
 	"graticule/status"
 )
 
@@ -216,6 +217,11 @@ func (a *administration) grantPrivilege(cmd *ast.GrantPrivilege) (outcome, error
 
 // privilegesOf gives the lines of SHOW PRIVILEGES that a command is about.
 func (a *administration) privilegesOf(cmd *ast.GrantPrivilege) ([]privilege.Privilege, error) {
+	if cmd.Action == "alter_composite_database" {
+		if err := a.state.Require(replication.Level3, "the privilege ALTER COMPOSITE DATABASE"); err != nil {
+			return nil, err
+		}
+	}
 	var graphs []string
 	switch {
 	case cmd.AllGraphs:

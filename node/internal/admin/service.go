@@ -67,5 +67,6 @@ type Replicas interface {
 // Config holds the settings that are fixed at startup; node.Config documents them.
 type Config struct {
 	ReadOnly          func(database string) bool
+	MaxDatabases      func() int
 	LoginsPasswordMin int
 }
