@@ -65,6 +65,7 @@ var places = []place{
 	{"node/internal/consistency", 6, 0},
 	{"node/internal/commitid", 6, 0},
 	{"node/internal/generation", 6, 0},
+	{"node/internal/rejoin", 6, 0},
 	{"node/internal/scrub", 6, 0},
 	{"node/internal/contention", 6, 0},
 	{"node/internal/lifecycle", 6, 0},

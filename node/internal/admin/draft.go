@@ -42,6 +42,8 @@ type step struct {
 	seeded *catalog.Database // whose seed is fetched
 	source string            // id of the database that the seed is a copy of
 	expiry time.Time         // after which that database may take commits again; zero without one
+
+	renew func(context.Context) error // of the holds on the source; nil without any
 }
 
 // expired tells whether the step has to be thought out again although the catalog is the same.

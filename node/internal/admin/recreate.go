@@ -80,7 +80,7 @@ func (a *administration) anew(name string, options *graph.Map) (*catalog.Databas
 			"Database '%s' cannot be recreated in the transaction that makes it. Commit it first.", old.Name)
 	}
 	d := &catalog.Database{ID: local.NewUUID(), Name: old.Name, Incarnation: uint64(time.Now().UnixNano()), Primaries: p, Secondaries: s, Language: old.Language, ReadOnly: old.ReadOnly, Policy: policy}
-	if staged := a.step.seeded; staged != nil && a.step.source == old.ID && !a.step.expired() {
+	if staged := a.step.seeded; staged != nil && a.step.source == old.ID && a.step.stillHeld(a.ctx) {
 		d.ID, d.Incarnation = staged.ID, staged.Incarnation
 		return d, a.placeAround(d, staged.Seeder)
 	}
@@ -91,7 +91,7 @@ func (a *administration) anew(name string, options *graph.Map) (*catalog.Databas
 		if len(from) == 0 {
 			needed = old.Holders()
 		}
-		err = a.n.Replicas.Hold(a.ctx, old, needed, stage)
+		a.step.renew, err = a.n.Replicas.Hold(a.ctx, old, needed, stage)
 	} else {
 		err = stage(a.ctx, openReplicas(a.n.Replicas.Statuses(a.ctx), old))
 	}
@@ -100,6 +100,12 @@ func (a *administration) anew(name string, options *graph.Map) (*catalog.Databas
 	}
 	a.step.seeded, a.step.source, a.step.expiry = d, old.ID, time.Now().Add(replica.HoldMargin)
 	return d, err
+}
+
+// stillHeld reports whether the source of the seed has stayed closed. The change of the catalog that has the step
+// planned again may be the fence of a replica that has reopened.
+func (s *step) stillHeld(ctx context.Context) bool {
+	return !s.expired() && (s.renew == nil || s.renew(ctx) == nil)
 }
 
 func unplaceable(err error) bool {

@@ -54,7 +54,9 @@ type Replicas interface {
 	ChecksumOf(ctx context.Context, server string, database string, want replica.ChecksumRequest) (sum string, err error)
 	FetchSeed(ctx context.Context, s *catalog.State, d *catalog.Database, uri string, limits seedsource.Limits) error
 	HaltSecondary(name string, on bool) ([][]graph.Value, error)
-	Hold(ctx context.Context, def *catalog.Database, needed []string, use func(context.Context, replica.Holdings) error) error
+	Hold(
+		ctx context.Context, def *catalog.Database, needed []string, use func(context.Context, replica.Holdings) error,
+	) (renew func(context.Context) error, err error)
 	Holdings(ctx context.Context, database string) replica.Holdings
 	MarkChecksum(ctx context.Context, def *catalog.Database) (index uint64, err error)
 	MembersOf(ctx context.Context, d *catalog.Database) []string

@@ -23,6 +23,7 @@ import (
 	"graticule/node/internal/local"
 	"graticule/node/internal/observe"
 	"graticule/node/internal/peer"
+	"graticule/node/internal/rejoin"
 	"graticule/replication"
 	"graticule/replication/consensus"
 	"graticule/replication/stream"
@@ -98,6 +99,7 @@ func (n *Set) Open(ctx context.Context, group *errgroup.Group, work context.Cont
 		case <-changed:
 		}
 	}
+	group.Go(func() error { n.rejoin.Run(work, rejoining{n}); return nil })
 	group.Go(func() error { n.tellBehind(work); return nil })
 	group.Go(func() error { n.watchLeaders(work); return nil })
 	group.Go(func() error { n.placeLeaders(work); return nil })
@@ -388,6 +390,9 @@ var errClosed = errors.New("the copy of the database is closed")
 
 func (d *Replica) commitOnce(ctx context.Context, c *graphstore.Commit) (commit.Applied, error) {
 	if d.Group != nil && d.Group.IsLeader() {
+		if !d.n.rejoin.Allows(ctx, d.Def.ID) {
+			return commit.Applied{}, commit.ErrNotLeader
+		}
 		return d.Door.Commit(ctx, c)
 	}
 	leader := d.n.LeaderOf(ctx, d.Placement())
@@ -432,6 +437,7 @@ func (n *Set) Init() {
 	n.databases, n.closing, n.unopened = map[string]*Replica{}, map[string]Status{}, map[string]string{}
 	n.preloaded, n.wakeup = make(chan struct{}, 1), make(chan struct{}, 1)
 	n.reconciler, n.obstacles = newReconciler(n), map[string]lifecycle.Obstacle{}
+	n.rejoin = rejoin.New()
 	n.roomed, n.quarantined = make(chan struct{}, 1), make(chan struct{}, 1)
 }
 

@@ -20,7 +20,7 @@ import (
 
 // A hold keeps the replicas of a database closed while it is recreated. Otherwise a commit could be acknowledged after
 // the seed was taken, and be deleted with the old database. It is a lease in memory, so it ends by itself if the server
-// that recreates the database fails.
+// that recreates the database fails. The replica then reopens behind a fence (fence.go).
 const (
 	holdLease   = 20 * time.Second
 	holdRenewal = 4 * time.Second
@@ -50,6 +50,16 @@ func (h *holds) has(id string) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return h.leases[id] != nil
+}
+
+// unless calls do if a database has no hold, and lets none begin meanwhile.
+func (h *holds) unless(id string, do func() error) error {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.leases[id] != nil {
+		return nil
+	}
+	return do()
 }
 
 // set takes, renews or releases a hold, and calls changed whenever it begins or ends.
@@ -94,6 +104,9 @@ func (n *Set) opHold(ctx context.Context, req peer.Request) (any, error) {
 	}
 	if err := n.holds.set(def.ID, hold, func() { signal(n.wakeup) }); err != nil || hold.Lease <= 0 || hold.Renew {
 		return Holding{}, err
+	}
+	if err := n.markHeld(def.ID); err != nil {
+		return nil, fmt.Errorf("mark the replica as held: %w", err)
 	}
 	return n.inspect(ctx, def)
 }
@@ -148,28 +161,34 @@ func (n *Set) withClosedStore(def *catalog.Database, use func(*graphstore.Store)
 // Hold closes the replicas of a database on all servers that answer, and calls use with what they store. If that
 // succeeds they stay closed for at least HoldMargin more; otherwise they reopen. It fails if one of the needed servers
 // is up and does not answer: that one may have more, and may go on committing.
+//
+// The holds protect a command whose basis was read before Hold, or before a successful call of renew.
 func (n *Set) Hold(
 	ctx context.Context, def *catalog.Database, needed []string, use func(context.Context, Holdings) error,
-) error {
+) (renew func(context.Context) error, err error) {
 	state, _ := n.Catalog.State()
 	up := func(id string) bool { return state.Servers[id] != nil && !slices.Contains(n.Unavailable(state), id) }
 	all, silent := awaitAnswers(ctx, needed, up, func() Holdings { return n.Holdings(ctx, def.ID) })
 	if silent != "" {
-		return fmt.Errorf("server '%s' is available and does not say what it has. Try again, stop it, or give up its "+
+		return nil, fmt.Errorf("server '%s' is available and does not say what it has. Try again, stop it, or give up its "+
 			"commits by naming other seedingServers", state.ServerName(silent))
 	}
 	maps.DeleteFunc(all, func(_ string, h Holding) bool { return !h.Files })
 	servers := slices.Collect(maps.Keys(all))
+	renew = func(ctx context.Context) error {
+		ctx, cancel := context.WithTimeout(ctx, peer.CallTimeout)
+		defer cancel()
+		_, err := n.holdAt(ctx, servers, def, HoldRequest{Lease: holdLease, Renew: true})
+		return err
+	}
 	work, cancel := context.WithCancelCause(ctx)
 	var renewing sync.WaitGroup
 	renewing.Go(func() {
 		for local.Sleep(work, holdRenewal) { // a failure shows in the last renewal
-			limited, cancel := context.WithTimeout(work, holdRenewal)
-			_, _ = n.holdAt(limited, servers, def, HoldRequest{Lease: holdLease, Renew: true})
-			cancel()
+			_ = renew(work)
 		}
 	})
-	all, err := n.holdAt(work, servers, def, HoldRequest{Lease: holdLease})
+	all, err = n.holdAt(work, servers, def, HoldRequest{Lease: holdLease})
 	if err == nil {
 		err = use(work, all)
 	}
@@ -178,12 +197,12 @@ func (n *Set) Hold(
 	last, done := context.WithTimeout(context.WithoutCancel(ctx), peer.CallTimeout)
 	defer done()
 	if err == nil {
-		_, err = n.holdAt(last, servers, def, HoldRequest{Lease: holdLease, Renew: true})
+		err = renew(last)
 	}
 	if err != nil {
 		_, _ = n.holdAt(last, servers, def, HoldRequest{}) // the leases end anyway
 	}
-	return err
+	return renew, err
 }
 
 // awaitAnswers asks until each needed server has answered or is down. Otherwise it names one that is silent.

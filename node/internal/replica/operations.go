@@ -31,6 +31,7 @@ func (n *Set) Register(ops peer.Operations) {
 	ops.Handle("seed", peerauth.Members, n.opStageSeed)
 	ops.Handle("holding", peerauth.Members, n.opHolding)
 	ops.Handle("hold", peerauth.Members, n.opHold)
+	ops.Handle("dropped", peerauth.Members, n.opDropped)
 	ops.Handle("give-up", peerauth.Members, n.opDiscardReplica)
 	ops.Handle("reopen", peerauth.Members, n.opReopenReplica)
 	ops.Handle("mark-checksum", peerauth.Members, n.opMarkChecksum)

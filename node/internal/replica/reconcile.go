@@ -141,6 +141,11 @@ func signal(c chan<- struct{}) {
 // pass takes steps until the replica is as desired, which it reports, or meets an obstacle.
 func (r *reconciler) pass(ctx context.Context, id string) (settled bool) {
 	n := r.n
+	if err := n.endHold(ctx, id); err != nil {
+		def, _ := n.desired(id)
+		n.noteFailure(id, def.Name, lifecycle.OpenPrimary, err)
+		return false
+	}
 	for range stepsAtOnce {
 		if ctx.Err() != nil {
 			return true
@@ -206,7 +211,7 @@ func (n *Set) desired(id string) (*catalog.Database, lifecycle.Desired) {
 		want.Database = lifecycle.Dropped
 	case def.ID == "":
 		want.Database = lifecycle.Unlisted
-	case def.Offline, n.holds.has(id):
+	case def.Offline, n.held(id):
 		want.Database = lifecycle.Stopped
 	}
 	return def, want

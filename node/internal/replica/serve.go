@@ -114,7 +114,7 @@ func (n *Set) leadingTerm(database string) uint64 {
 func (n *Set) CommitFor(ctx context.Context, database string, term uint64, b []byte) []byte {
 	fail := func(err error) []byte { return peererr.EncodeRefusal(err, n.FormatLevel()) }
 	d := n.Get(database)
-	if d == nil || d.Door == nil || d.Withheld() || term == 0 || term != n.leadingTerm(database) {
+	if d == nil || d.Door == nil || d.Withheld() || term == 0 || !n.rejoin.Allows(ctx, database) || term != n.leadingTerm(database) {
 		return fail(commit.ErrNotLeader)
 	}
 	req, err := graphstore.DecodeCommit(b)

@@ -6,11 +6,13 @@ import (
 	"sync"
 	"time"
 
+	"graticule/catalog"
 	"graticule/graphstore"
 	"graticule/node/internal/commitid"
 	"graticule/node/internal/lifecycle"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
+	"graticule/node/internal/rejoin"
 	"graticule/node/internal/scrub"
 	"graticule/replication/consensus"
 	"graticule/transport"
@@ -28,6 +30,7 @@ type Set struct {
 	preloaded      chan struct{} // signals that a replica has finished preloading
 	wakeup         chan struct{} // asks the reconciler for a pass
 	holds          holds
+	rejoin         *rejoin.Check
 	reconciler     *reconciler
 	refills        refills
 	givenUp        sync.Map // ids of databases whose files here may be replaced when they cannot be opened
@@ -62,6 +65,7 @@ type Peers interface {
 
 // System is the part of system.Database that this package calls.
 type System interface {
+	Change(ctx context.Context, c catalog.Command) error
 	LeaderCandidates() []string
 	Group() *consensus.Group
 	Stalled() bool
