@@ -81,6 +81,8 @@ type Command struct {
 	AutoEnable    *bool          `json:"autoEnable,omitempty"`
 	Events        []Event        `json:"events,omitempty" level:"2"` // for the event log
 
+	SystemArchive *Archive `json:"systemArchive,omitzero" level:"3"`
+
 	DropComposite string     `json:"dropComposite,omitzero" level:"3"`
 	PutComposite  *Composite `json:"putComposite,omitzero" level:"3"` // create or replace
 }

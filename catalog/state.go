@@ -30,6 +30,8 @@ type State struct {
 	FormatLevel replication.FormatLevel `json:"formatLevel,omitempty"` // read it through Level
 	CloneName   string                  `json:"cloneName,omitempty"`   // of the last Command.Clone
 
+	SystemArchive Archive `json:"systemArchive,omitzero"` // of users, roles and aliases
+
 	Composites map[string]Composite `json:"composites,omitempty"` // by lower-case name
 }
 
@@ -116,6 +118,10 @@ type Database struct {
 
 	Policy    Policy         `json:"policy,omitzero" level:"2"`
 	Displaced []Displacement `json:"displaced,omitempty" level:"2"`
+
+	Archive Archive `json:"archive,omitzero" level:"3"`
+	Standby Standby `json:"standby,omitzero" level:"3"`
+	Seal    uint64  `json:"seal,omitzero" level:"3"` // what the leader brings graphstore.Mode.Seal to; see Reseal
 }
 
 // User is one native user. Hash is argon2id in PHC form (see HashTakenOver for more).

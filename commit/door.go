@@ -113,6 +113,9 @@ func (d *Door) checkLocked(ctx context.Context, c *graphstore.Commit) error {
 	if err := d.holdLocked(ctx, c); err != nil { // first: it releases the mutex
 		return err
 	}
+	if !d.store.Mode().Writable() { // the sender tries again: the log may be about to open
+		return ErrNotLeader
+	}
 	if _, fenced := d.fenced[c.ID]; fenced {
 		return ErrFenced
 	}
@@ -168,6 +171,8 @@ func (d *Door) await(ctx context.Context, c *graphstore.Commit, p proposal) (App
 		return Applied{}, d.refusal(err)
 	case err != nil:
 		return Applied{}, errors.Join(ErrOutcomeUnknown, err)
+	case errors.Is(result.Err, graphstore.ErrSealed):
+		return Applied{}, ErrNotLeader
 	case result.Err != nil:
 		return Applied{}, result.Err
 	}

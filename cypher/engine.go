@@ -430,7 +430,11 @@ func (p *Prepared) execute(ctx context.Context, env Env) (*Cursor, error) {
 	case *ast.Terminate:
 		return p.show(ctx, cmd, &cmd.Tail, env)
 	}
-	r, err := env.Commands.Admin(ctx, p.stmt.Command, env.Params)
+	cmd, err := p.withOptionValues(p.stmt.Command, env.Params, env.Host)
+	if err != nil {
+		return nil, err
+	}
+	r, err := env.Commands.Admin(ctx, cmd, env.Params)
 	if err != nil {
 		return nil, err
 	}

@@ -117,6 +117,11 @@ func (s *Store) applyAll(entries []replication.Entry, results []replication.Resu
 		}
 		st.position.Term, st.position.Index = e.Term, e.Index
 		st.touched.logged += len(e.Data)
+		rest, refused, malformed := st.admit(e)
+		if malformed != nil {
+			return -1, s.stoppedAt(e, malformed)
+		}
+		e, results[i].Err = rest, refused
 		if bad[i] != nil {
 			results[i].Err = bad[i]
 			continue
@@ -195,13 +200,14 @@ func (s *state) appendMeta(dst []byte) []byte {
 		dst = binary.AppendUvarint(dst, u)
 	}
 	dst = binary.AppendVarint(dst, s.time)
-	return binary.AppendUvarint(binary.AppendUvarint(dst, s.nextNode), s.nextRel)
+	return s.mode.append(binary.AppendUvarint(binary.AppendUvarint(dst, s.nextNode), s.nextRel))
 }
 
 func (s *state) loadMeta(r *reader) {
 	s.position = replication.Position{Incarnation: r.uvarint(), Term: r.uvarint(), Index: r.uvarint()}
 	s.time = r.varint()
 	s.nextNode, s.nextRel = r.uvarint(), r.uvarint()
+	s.mode = r.mode()
 }
 
 // --- exactly-once ---

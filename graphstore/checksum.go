@@ -91,6 +91,11 @@ func (s *Store) ChecksumAt(ctx context.Context, index uint64) ([32]byte, error) 
 }
 
 func checksum(ctx context.Context, records pebble.Reader) ([32]byte, error) {
+	// The format depends on when a replica saved, not only on the log.
+	return hashRecords(ctx, records, func(prefix byte) bool { return prefix != prefixFormat })
+}
+
+func hashRecords(ctx context.Context, records pebble.Reader, counts func(prefix byte) bool) ([32]byte, error) {
 	it, err := records.NewIter(nil)
 	if err != nil {
 		return [32]byte{}, err
@@ -103,7 +108,7 @@ func checksum(ctx context.Context, records pebble.Reader) ([32]byte, error) {
 	}
 	piece := func(b []byte) { h.Write(b) }
 	for it.First(); it.Valid() && ctx.Err() == nil; it.Next() {
-		if it.Key()[0] == prefixFormat { // depends on when a replica saved, not only on the log
+		if !counts(it.Key()[0]) {
 			continue
 		}
 		if err := streamValue(it, begin, piece); err != nil {

@@ -14,6 +14,14 @@ import (
 // Everything stays but what speaks of the old log: its position, and which commits
 // stand in it. It first reads and decodes every record, so that damage is found before a replica depends on it.
 func Found(dir string, incarnation uint64) error {
+	return found(dir, func(st *state) (forget bool) {
+		st.position, st.mode = replication.Founding(incarnation), Mode{}
+		return true
+	})
+}
+
+// found has renew change the metadata, and say whether the ids of past commits go.
+func found(dir string, renew func(*state) (forget bool)) error {
 	if err := verifyRecords(vfs.Default, dir); err != nil {
 		return fmt.Errorf("read the first state: %w", err)
 	}
@@ -25,11 +33,11 @@ func Found(dir string, incarnation uint64) error {
 		return fmt.Errorf("open the first state: %w", err)
 	}
 	s.db = db
-	err = errors.Join(s.cfg.folder().removePages(), s.found(incarnation))
+	err = errors.Join(s.cfg.folder().removePages(), s.found(renew))
 	return errors.Join(err, db.Close())
 }
 
-func (s *Store) found(incarnation uint64) error {
+func (s *Store) found(renew func(*state) bool) error {
 	if err := s.checkFormat(); err != nil {
 		return fmt.Errorf("read the first state: %w", err)
 	}
@@ -42,13 +50,13 @@ func (s *Store) found(incarnation uint64) error {
 	if st.loadMeta(&r); r.err != nil {
 		return fmt.Errorf("read the first state: %w", r.err)
 	}
-	st.position = replication.Founding(incarnation)
 	b := s.db.NewBatch()
-	err = errors.Join(
-		b.Set([]byte{prefixMeta}, st.appendMeta(nil), nil),
-		b.DeleteRange([]byte{prefixOrigin}, []byte{prefixOrigin + 1}, nil),
-		b.DeleteRange([]byte{prefixClient}, []byte{prefixClient + 1}, nil),
-		b.Commit(pebble.Sync), s.db.Flush())
+	if renew(st) {
+		err = errors.Join(
+			b.DeleteRange([]byte{prefixOrigin}, []byte{prefixOrigin + 1}, nil),
+			b.DeleteRange([]byte{prefixClient}, []byte{prefixClient + 1}, nil))
+	}
+	err = errors.Join(err, b.Set([]byte{prefixMeta}, st.appendMeta(nil), nil), b.Commit(pebble.Sync), s.db.Flush())
 	if err != nil {
 		return fmt.Errorf("write the first state: %w", err)
 	}

@@ -35,6 +35,8 @@ type state struct {
 
 	nextNode, nextRel uint64 // first ids not leased yet
 
+	mode Mode
+
 	// Which of the optional keys the records have, so that a repair writes the same bytes as any other replica.
 	format       byte
 	schemaStored bool

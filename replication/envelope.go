@@ -15,6 +15,10 @@ const (
 	KindLease     EntryKind = 2 // a lease of node and relationship ids
 	KindCatalog   EntryKind = 3 // a command of the system database
 	KindMark      EntryKind = 4 // nothing but the leader's time: a time mark, or a barrier
+
+	// From Level3 on.
+	KindSeal   EntryKind = 8 // closes the log to commits, or opens it again
+	KindMirror EntryKind = 9 // an entry of the log that a standby follows, or its promotion
 )
 
 // Envelope is what the leader proposes: a payload, the term in which the leader

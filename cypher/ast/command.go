@@ -120,7 +120,8 @@ type (
 		OrReplace   bool
 		Composite   bool
 		Topology    *Topology
-		Language    int // 0 when not given
+		Replica     bool // CREATE REPLICA DATABASE
+		Language    int  // 0 when not given
 		Options     Expr
 		Wait        Wait
 	}

@@ -245,6 +245,10 @@ func (p *parser) createCommand() ast.Command {
 	replace := p.words("OR", "REPLACE")
 	composite := p.word("COMPOSITE")
 	switch {
+	case !composite && p.words("REPLICA", "DATABASE"):
+		d := p.createDatabase(start, replace, false).(*ast.CreateDatabase)
+		d.Replica = true
+		return d
 	case p.word("DATABASE"):
 		return p.createDatabase(start, replace, composite)
 	case p.isWord("ALIAS"):

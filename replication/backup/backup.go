@@ -91,6 +91,9 @@ func read(r io.Reader, unpack func(files io.Reader) error) (m Meta, err error) {
 func ReadMeta(in io.Reader) (m Meta, err error) {
 	var head [len(magic) + 1 + 4]byte
 	if _, err := io.ReadFull(in, head[:]); err != nil || string(head[:len(magic)]) != magic {
+		if string(head[:]) == ageMagic[:len(head)] {
+			return m, ErrEncrypted
+		}
 		if neo4jArchive(head[:]) {
 			return m, errNeo4jArchive{}
 		}

@@ -128,6 +128,14 @@ func (c *compactor) held(snapshotSize int64) uint64 {
 	return index
 }
 
+// retention returns what Config.Retain asks for.
+func (c *compactor) retention() (after uint64, bytes int64) {
+	if c.g.cfg.Retain == nil {
+		return math.MaxUint64, 0
+	}
+	return c.g.cfg.Retain()
+}
+
 // measure returns the present usage. What it cannot measure counts as nothing.
 func (c *compactor) measure() usage {
 	log, snap := c.g.log, c.g.stored.newest()
@@ -144,7 +152,8 @@ func (c *compactor) measure() usage {
 	if snap != nil {
 		u.snapshot, u.pinned = snap.Size, snap.pinned()
 	}
-	u.copying = c.held(u.snapshot) != math.MaxUint64
+	after, _ := c.retention()
+	u.copying = c.held(u.snapshot) != math.MaxUint64 || after < c.g.Committed()
 	if machine, ok := c.g.cfg.Machine.(Sized); ok && max(u.log, u.snapshot) > retainedMin {
 		if size, err := machine.RecordBytes(); err == nil {
 			u.state = size
@@ -243,11 +252,13 @@ func (c *compactor) firstRetained(u usage) (from uint64, _ error) {
 		return 0, err
 	}
 	count, bytes := uint64(0), int64(0)
+	retainAfter, retainBytes := c.retention()
 	for ok := it.Last(); ok; ok = it.Prev() {
 		index, value := binary.BigEndian.Uint64(it.Key()[len(log.prefix)+1:]), it.LazyValue()
 		bytes += int64(value.Len())
 		wanted := count < c.g.cfg.trailing || u.snapshot > quickTransfer && bytes < u.snapshot
 		needed := count < recentLeast || index > held && !u.full && bytes <= max(u.budget, u.snapshot)
+		needed = needed || index >= retainAfter && !u.full && bytes <= retainBytes
 		if !needed && (!wanted || bytes > limit) {
 			break
 		}

@@ -15,6 +15,11 @@ import (
 // alone: the others get the state from it once it leads, so they are opened without
 // Bootstrap. A call that was cut off may be repeated.
 func Found(cfg Config, servers []string, dir string) error {
+	return FoundAt(cfg, servers, dir, replication.Founding(0).Index)
+}
+
+// FoundAt is Found for a checkpoint of the founding term that stands at any index.
+func FoundAt(cfg Config, servers []string, dir string, index uint64) error {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
@@ -31,6 +36,7 @@ func Found(cfg Config, servers []string, dir string) error {
 		dir = clone
 	}
 	at := replication.Founding(0)
+	at.Index = index
 	sink, err := snaps.create(*stateMeta(at, votersOf(servers), at.Index))
 	if err == nil {
 		err = sink.save(dir)

@@ -67,6 +67,9 @@ type Config struct {
 	// LogBytes is by how much the log grows between two snapshots, and the most that is kept behind one, unless a
 	// snapshot copies more; 0 means 256 MiB.
 	LogBytes int64
+	// Retain names entries that something outside the group still needs: those after an index, while they take at most
+	// so many bytes and the disk has room. Nil means none.
+	Retain func() (after uint64, bytes int64)
 
 	// Frees reports whether a command serves to free space. Such commands are accepted on a disk that is too full for
 	// others. Nil means that none does.

@@ -1,0 +1,31 @@
+package catalog
+
+import "time"
+
+// Archive says where a database is archived. The zero value means nowhere.
+type Archive struct {
+	URI        string        `json:"uri,omitzero" level:"3"`
+	Retention  time.Duration `json:"retention,omitzero" level:"3"`  // zero: DefaultRetention
+	Recipients []string      `json:"recipients,omitzero" level:"3"` // public keys of age; none: not encrypted
+}
+
+// DefaultRetention is how far back an archive reaches unless its database says otherwise.
+const DefaultRetention = 7 * 24 * time.Hour
+
+// Standby says which archive a read-only database follows. The zero value means a standard database.
+type Standby struct {
+	PullURI string `json:"pullURI,omitzero" level:"3"`
+	Remote  string `json:"remote,omitzero" level:"3"`  // the source's name, if the command gave it
+	History string `json:"history,omitzero" level:"3"` // the archive's, which must stay the same
+}
+
+// IsStandby reports whether the database follows the archive of another.
+func (d *Database) IsStandby() bool { return d.Standby.PullURI != "" }
+
+// Reseal brings Seal in line with the other fields. The log of an archived database is sealed while the database is
+// read-only: that stops the transactions that began earlier too, and shows a standby that it has the last commit.
+func (d *Database) Reseal() {
+	if want := d.ReadOnly && d.Archive.URI != "" && !d.IsStandby(); want != (d.Seal%2 == 1) {
+		d.Seal++
+	}
+}
