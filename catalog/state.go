@@ -136,6 +136,9 @@ type User struct {
 	Roles []string `json:"roles,omitempty"` // besides PUBLIC, by name
 
 	Pinned bool `json:"pinned,omitzero" level:"2"` // its queries run on secondaries
+
+	// Links has the user's id at each external auth provider. With any, Hash may be empty.
+	Links map[string]string `json:"links,omitempty" level:"3"`
 }
 
 func newState() *State {
