@@ -69,6 +69,11 @@ var places = []place{
 	{"node/internal/scrub", 6, 0},
 	{"node/internal/contention", 6, 0},
 	{"node/internal/lifecycle", 6, 0},
+	{"node/internal/logfile", 6, 0},
+	{"node/internal/rolemap", 6, 0},
+	{"node/internal/oidc", 6, 1},
+	{"node/internal/ldap", 6, 1},
+	{"node/internal/securitylog", 6, 1},
 	{"node/internal/peererr", 6, 1},
 	{"node/internal/failure", 6, 10},
 	{"node/internal/contention", 6, 15},
@@ -113,6 +118,7 @@ var places = []place{
 	{"internal/testing/cases", 8, 0},
 	{"internal/testing/cases/overbolt", 8, 1},
 	{"internal/testing/cases/oracle", 8, 2},
+	{"internal/testing/idp", 8, 0},
 	{"e2e", 8, 0},
 	{"bench", 8, 0},
 	{"scripts", 8, 0},
@@ -146,6 +152,8 @@ var owners = map[string][]string{
 	"github.com/neo4j/neo4j-go-driver": {"cmd", "e2e", "internal/testing/difftest", "internal/testing/cases"}, // programs that are clients
 	"github.com/dlclark/regexp2":       {"cypher/fn"},                                                         // the expressions of Java
 	"github.com/antchfx/xpath":         {"cypher/apoc"},
+	"github.com/go-jose":               {"node/internal/oidc", "internal/testing/idp"},
+	"github.com/go-ldap":               {"node/internal/ldap", "internal/testing/idp"},
 	"github.com/cucumber":              {"internal/testing/tck"},
 }
 

@@ -1,0 +1,109 @@
+package ldap
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net"
+	"time"
+
+	goldap "github.com/go-ldap/ldap/v3"
+)
+
+// connection is a session with one server.
+type connection struct {
+	ldap    *goldap.Conn
+	socket  net.Conn
+	ctx     context.Context
+	timeout time.Duration // of each operation
+	unwatch func() bool
+}
+
+// connect returns a connection to the first server that answers, beginning with the one that did last.
+func (d *Directory) connect(ctx context.Context) (*connection, error) {
+	var errs []error
+	first := int(d.preferred.Load())
+	for i := range d.servers {
+		at := (first + i) % len(d.servers)
+		deadline, _ := ctx.Deadline()
+		share := time.Until(deadline) / time.Duration(len(d.servers)-i) // a silent server leaves time for the others
+		c, err := d.dial(ctx, d.servers[at], min(d.cfg.ConnectionTimeout, share))
+		if err == nil {
+			d.preferred.Store(int32(at))
+			return c, nil
+		}
+		errs = append(errs, fmt.Errorf("connect to %s: %w", d.servers[at].address, err))
+	}
+	return nil, errors.Join(errs...)
+}
+
+func (d *Directory) dial(ctx context.Context, s server, timeout time.Duration) (*connection, error) {
+	dialing, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	socket, err := new(net.Dialer).DialContext(dialing, "tcp", s.address)
+	if err != nil {
+		return nil, err
+	}
+	secure, stream := &tls.Config{ServerName: s.host, RootCAs: d.roots}, socket
+	if s.tls {
+		encrypted := tls.Client(socket, secure)
+		if err := encrypted.HandshakeContext(dialing); err != nil {
+			_ = socket.Close()
+			return nil, err
+		}
+		stream = encrypted
+	}
+	c := &connection{ldap: goldap.NewConn(stream, s.tls), socket: socket, ctx: ctx, timeout: d.cfg.ReadTimeout}
+	c.unwatch = context.AfterFunc(ctx, func() { _ = socket.Close() })
+	c.ldap.Start()
+	if d.cfg.StartTLS {
+		deadline, _ := dialing.Deadline()
+		if err := c.within(time.Until(deadline), func() error { return c.ldap.StartTLS(secure) }); err != nil {
+			c.close()
+			return nil, err
+		}
+	}
+	return c, nil
+}
+
+func (c *connection) close() {
+	c.unwatch()
+	_ = c.socket.Close()
+	_ = c.ldap.Close()
+}
+
+// within runs an operation, and closes the socket if that takes too long. The library's own timeout covers neither
+// writes nor the TLS handshake.
+func (c *connection) within(timeout time.Duration, operation func() error) error {
+	timer := time.AfterFunc(timeout, func() { _ = c.socket.Close() })
+	err := operation()
+	switch timedOut := !timer.Stop(); {
+	case err != nil && timedOut:
+		return context.DeadlineExceeded
+	case err != nil && c.ctx.Err() != nil:
+		return c.ctx.Err()
+	}
+	return err
+}
+
+func (c *connection) bind(dn, password string) error {
+	return c.within(c.timeout, func() error { return c.ldap.Bind(dn, password) })
+}
+
+// search returns no entries for a base that does not exist or is hidden.
+func (c *connection) search(base string, scope int, filter string, attributes []string) (entries []*goldap.Entry, err error) {
+	request := goldap.NewSearchRequest(base, scope, goldap.NeverDerefAliases, groupsMax, 0, false, filter, attributes, nil)
+	request.EnforceSizeLimit = true
+	err = c.within(c.timeout, func() error {
+		result, err := c.ldap.Search(request)
+		if err == nil {
+			entries = result.Entries
+		}
+		return err
+	})
+	if err != nil && !goldap.IsErrorWithCode(err, goldap.LDAPResultNoSuchObject) {
+		return nil, fmt.Errorf("search below %s: %w", base, err)
+	}
+	return entries, nil
+}

@@ -1,0 +1,2 @@
+// Package rolemap parses the settings that map an identity provider's groups to roles.
+package rolemap
