@@ -106,6 +106,13 @@ func (tx *Tx) TextAnalyzers() ([]graph.TextAnalyzer, error) {
 
 // SearchText gives the entities of a full-text index that match a query, best first.
 func (tx *Tx) SearchText(ctx context.Context, id graph.IndexID, query string, o graph.TextSearch) ([]graph.Hit, error) {
+	return tx.SearchTextIn(ctx, nil, id, query, o)
+}
+
+// SearchTextIn is SearchText within a view of the index; a nil view is all of it.
+func (tx *Tx) SearchTextIn(
+	ctx context.Context, view *fulltext.View, id graph.IndexID, query string, o graph.TextSearch,
+) ([]graph.Hit, error) {
 	body, err := tx.searchable(ctx, id)
 	if err != nil {
 		return nil, err
@@ -120,7 +127,11 @@ func (tx *Tx) SearchText(ctx context.Context, id graph.IndexID, query string, o 
 			return nil, &UnknownAnalyzerError{o.Analyzer}
 		}
 	}
-	found, err := t.x.Search(query, options)
+	x := t.x
+	if view != nil {
+		x = x.Within(view)
+	}
+	found, err := x.Search(query, options)
 	if err != nil {
 		return nil, err
 	}

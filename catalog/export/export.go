@@ -10,6 +10,7 @@ import (
 
 	"graticule/catalog"
 	"graticule/catalog/privilege"
+	"graticule/replication"
 )
 
 const (
@@ -19,6 +20,9 @@ const (
 	MaxSize = 8 << 20
 
 	version = 1
+	// versionLevel3 marks an export that needs format level 3. Older releases ignore fields that they do not know, and
+	// would restore a role without its rules.
+	versionLevel3 = 2
 )
 
 // System is what rebuilding a cluster needs besides the backups of its databases.
@@ -56,7 +60,15 @@ func Of(s *catalog.State) *System {
 			Language: d.Language, ReadOnly: d.ReadOnly, Offline: d.Offline, Policy: d.Policy,
 		})
 	}
+	if out.needsLevel3() {
+		out.Version = versionLevel3
+	}
 	return out
+}
+
+func (e *System) needsLevel3() bool {
+	level2 := catalog.State{FormatLevel: replication.Level2}
+	return level2.Permits(catalog.Command{PutRoles: e.Roles, PutUsers: e.Users}) != nil
 }
 
 func sorted[V any](byName map[string]V) []V {
@@ -86,8 +98,8 @@ func Decode(data []byte) (*System, error) {
 	if err := json.Unmarshal(data, &e); err != nil {
 		return nil, fmt.Errorf("read %s: %w", FileName, err)
 	}
-	if e.Version != version {
-		return nil, fmt.Errorf("%s has version %d; this release reads version %d", FileName, e.Version, version)
+	if e.Version != version && e.Version != versionLevel3 {
+		return nil, fmt.Errorf("%s has version %d; this release reads up to version %d", FileName, e.Version, versionLevel3)
 	}
 	if slices.Contains(e.Users, nil) || slices.Contains(e.Roles, nil) || slices.Contains(e.Aliases, nil) {
 		return nil, fmt.Errorf("%s has a null entry", FileName)

@@ -97,6 +97,9 @@ func (p *Privilege) Command(role string, revoke bool) string {
 	if (kind == "NODE" || kind == "RELATIONSHIP") && !slices.Contains(wholeActions, p.Action) {
 		fmt.Fprintf(&b, " %s %s", kind, quoted(name))
 	}
+	if p.HasRule() {
+		b.WriteString(" FOR " + name)
+	}
 	if !strings.HasPrefix(role, "$") {
 		role = "`" + strings.ReplaceAll(role, "`", "``") + "`"
 	}

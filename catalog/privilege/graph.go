@@ -18,7 +18,7 @@ func (s *Set) Graph(graph string, home bool) *Rights {
 	}
 	r := &Rights{}
 	for _, p := range s.privileges {
-		if p.on(graph, home) && (strings.HasPrefix(p.Segment, "NODE(") || strings.HasPrefix(p.Segment, "RELATIONSHIP(") || covers(p.Action, "create_label") || covers(p.Action, "create_reltype") || covers(p.Action, "create_propertykey")) {
+		if p.on(graph, home) && (p.HasRule() || strings.HasPrefix(p.Segment, "NODE(") || strings.HasPrefix(p.Segment, "RELATIONSHIP(") || covers(p.Action, "create_label") || covers(p.Action, "create_reltype") || covers(p.Action, "create_propertykey")) {
 			r.privileges = append(r.privileges, p)
 		}
 	}
@@ -54,6 +54,7 @@ func (kind element) has(p *Privilege, labels []string) bool {
 }
 
 // Traverse tells whether an element with the labels, or of the type, is seen.
+// Like Read it leaves out privileges with a Rule; Traversals and Reads have them all.
 func (r *Rights) Traverse(kind element, labels ...string) bool {
 	return r.decide(func(p *Privilege) bool {
 		if p.Deny && covers(p.Action, "read") && strings.HasPrefix(p.Resource, "property(") { // takes the property away, not the element

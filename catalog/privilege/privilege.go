@@ -13,6 +13,7 @@ type Privilege struct {
 	Graph     string `json:"graph"`    // "*", "HOME", or the name of a database, in lower case
 	Segment   string `json:"segment"`  // "database", "NODE(A)", "RELATIONSHIP(*)", "USER(*)", "PROCEDURE(db.*)" …
 	Immutable bool   `json:"immutable,omitempty"`
+	Rule      Rule   `json:"rule,omitzero" level:"3"`
 }
 
 // AllGraphs and HomeGraph are the graphs of a privilege that name none.

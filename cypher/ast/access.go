@@ -91,6 +91,8 @@ type (
 		Users     []Text   // whom the privilege is about, instead of Segments
 		CIDR      *Text    // from where LOAD CSV may read, instead of Resources
 		Roles     []Text
+
+		Rule *PropertyRule // instead of Segments
 	}
 )
 

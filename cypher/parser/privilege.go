@@ -219,7 +219,7 @@ func (p *parser) tryPrivilege(f phrase, g *ast.GrantPrivilege) (failed any) {
 
 func (p *parser) privilege(f phrase, g *ast.GrantPrivilege) {
 	g.Action, g.Resources, g.Segments, g.Graphs, g.AllGraphs, g.HomeGraph = f.action, []string{"database"}, []string{"database"}, nil, f.scope != onDatabase && f.scope != onGraph, false
-	g.Users, g.CIDR = nil, nil
+	g.Users, g.CIDR, g.Rule = nil, nil, nil
 	if f.scope == onGraph {
 		g.Resources = []string{"graph"}
 	}
@@ -345,8 +345,8 @@ func (p *parser) segments(f phrase, g *ast.GrantPrivilege) {
 		g.Segments = each("NODE", p.starOrNames(), "")
 	case p.oneOf("RELATIONSHIPS", "RELATIONSHIP") != "":
 		g.Segments = each("RELATIONSHIP", p.starOrNames(), "")
-	case p.isWord("FOR"):
-		p.fail(p.peek(), "Privileges on elements with given property values (FOR …) are not available; grant them on labels and types.")
+	case p.word("FOR"):
+		g.Segments, g.Rule = nil, p.propertyRule(f)
 	}
 	if p.punct("(") { // an empty or starred list may follow the names
 		p.punct("*")

@@ -14,6 +14,8 @@ type Index struct {
 	terms    paged.Tree // field, term: how many entities have it
 	docs     paged.Tree // id: for each field it has, the field, its length, and its distinct terms with their count
 	stats    []fieldStats
+
+	visible func(field int, id uint64) bool // nil unless the index is Within a view
 }
 
 // fieldStats are what scores need to know of a field.
@@ -113,6 +115,9 @@ func (x *Index) Remove(id uint64) {
 
 // docsWith gives the number of entities with a term.
 func (x *Index) docsWith(field int, term string) int64 {
+	if x.visible != nil {
+		return x.visibleWith(field, term)
+	}
 	value, ok := x.terms.Get(termKey(field, term))
 	if !ok {
 		return 0
@@ -134,7 +139,7 @@ func (x *Index) eachPosting(field int, term string, f func(id uint64, p posting)
 	prefix := termKey(field, term) + "\x00"
 	c := x.postings.Seek(prefix)
 	for c.Next() && c.HasPrefix(prefix) {
-		if c.KeyLen() == len(prefix)+8 {
+		if c.KeyLen() == len(prefix)+8 && (x.visible == nil || x.visible(field, c.Uint64(0))) {
 			f(c.Uint64(0), posting(c.Value()))
 		}
 	}

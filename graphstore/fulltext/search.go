@@ -97,7 +97,9 @@ func (s *searcher) solve(q query, boost float32) ([]match, error) {
 		var out []match
 		c := s.x.docs.Seek("")
 		for c.Next() {
-			out = append(out, match{c.Uint64(0), float64(boost)})
+			if s.x.visible == nil || s.x.shows(c.Uint64(0), c.Value()) {
+				out = append(out, match{c.Uint64(0), float64(boost)})
+			}
 		}
 		return out, nil
 	case terms:
@@ -303,6 +305,11 @@ func (s *searcher) fuzzy(field int, q fuzzy, boost float32) []match {
 		d := editDistance(word, other, edits)
 		if d > edits {
 			return true
+		}
+		if s.x.visible != nil {
+			if n = s.x.visibleWith(field, term); n == 0 {
+				return true
+			}
 		}
 		closeness := float32(1)
 		if d > 0 {

@@ -7,6 +7,9 @@
 // type when both its ends are seen. Where a user sees everything, the store
 // answers directly.
 //
+// The privileges are compiled into decisions (policy.go), which a reader asks of a batch of elements at a time
+// (reader.go). Verdicts are kept in a memo that a user's read-only transactions on one snapshot share (memo.go).
+//
 // Every method of exec.Graph is either answered here or named in the test as one
 // that tells nothing about elements. No goroutines; a Graph belongs to one
 // goroutine at a time, as the one below does.

@@ -1,9 +1,6 @@
 package guard
 
 import (
-	"context"
-	"encoding/binary"
-	"slices"
 	"strings"
 
 	"graticule/catalog/privilege"
@@ -21,14 +18,19 @@ type Rights struct {
 	readsAll  bool
 	writesAll bool
 	namesAll  bool
+	policy    *policy // nil if readsAll
 }
 
 // NewRights makes rights; may tells whether an action on the schema is allowed,
 // who stands in errors.
 func NewRights(r *privilege.Rights, may func(action string) bool, database, who string) *Rights {
-	return &Rights{rights: r, may: may, database: database, who: who, readsAll: r.All("traverse", "read"),
+	out := &Rights{rights: r, may: may, database: database, who: who, readsAll: r.All("traverse", "read"),
 		writesAll: r.All("create_element", "delete_element", "set_label", "remove_label", "set_property"),
 		namesAll:  r.Name("create_label") && r.Name("create_reltype") && r.Name("create_propertykey")}
+	if !out.readsAll {
+		out.policy = newPolicy(r)
+	}
+	return out
 }
 
 // Over puts the rights over a graph; nil rights and such that allow everything leave it as it is.
@@ -40,7 +42,7 @@ func (r *Rights) Over(g exec.Graph) exec.Graph {
 	if r.readsAll {
 		return writing
 	}
-	return &reader{writer: writing, below: g, seen: map[string]bool{}}
+	return newReader(writing)
 }
 
 func (r *Rights) refuse(format string, args ...any) error {
@@ -276,149 +278,4 @@ func (w *writer) ChangeGraphType(drop []string, create []graph.Constraint) error
 		return err
 	}
 	return w.Graph.ChangeGraphType(drop, create)
-}
-
-// reader also leaves out what is not to be seen.
-type reader struct {
-	*writer
-	below exec.Graph
-	seen  map[string]bool // label sets, and label sets with a property, that were decided
-}
-
-// decide remembers an answer about a set of labels.
-func (r *reader) decide(what string, labels []graph.LabelID, ask func(names []string) bool) bool {
-	key := []byte(what)
-	for _, l := range labels {
-		key = binary.AppendUvarint(key, uint64(l))
-	}
-	yes, ok := r.seen[string(key)]
-	if !ok {
-		names := make([]string, len(labels))
-		for i, l := range labels {
-			names[i] = r.LabelName(l)
-		}
-		yes = ask(names)
-		r.seen[string(key)] = yes
-	}
-	return yes
-}
-
-func (r *reader) labels(id graph.NodeID) ([]graph.LabelID, error) {
-	var sets graph.LabelSets
-	err := r.below.NodeLabels([]graph.NodeID{id}, &sets)
-	return sets.Label, err
-}
-
-func (r *reader) seesNode(id graph.NodeID) (bool, error) {
-	labels, err := r.labels(id)
-	return r.decide("n", labels, func(names []string) bool { return r.rights.rights.Traverse(privilege.Node, names...) }), err
-}
-
-func (r *reader) seesType(t graph.TypeID) bool {
-	return r.rights.rights.Traverse(privilege.Relationship, r.TypeName(t))
-}
-
-func (r *reader) seesRel(e graph.RelEnds) (bool, error) {
-	if !e.Exists || !r.seesType(e.Type) {
-		return false, nil
-	}
-	start, err := r.seesNode(e.Start)
-	if err != nil || !start {
-		return false, err
-	}
-	return r.seesNode(e.End)
-}
-
-// readsNode tells whether properties of a node are seen, all of them.
-func (r *reader) readsNode(id graph.NodeID, keys ...string) (bool, error) {
-	labels, err := r.labels(id)
-	if err != nil || !r.decide("n", labels, func(names []string) bool { return r.rights.rights.Traverse(privilege.Node, names...) }) {
-		return false, err
-	}
-	for _, k := range keys {
-		if !r.decide("p"+k+"\x00", labels, func(names []string) bool { return r.rights.rights.Read(privilege.Node, k, names...) }) {
-			return false, nil
-		}
-	}
-	return true, nil
-}
-
-func (r *reader) readsRel(e graph.RelEnds, keys ...string) (bool, error) {
-	sees, err := r.seesRel(e)
-	if err != nil || !sees {
-		return false, err
-	}
-	for _, k := range keys {
-		if !r.rights.rights.Read(privilege.Relationship, k, r.TypeName(e.Type)) {
-			return false, nil
-		}
-	}
-	return true, nil
-}
-
-// LabelNames gives the labels by which something is seen.
-func (r *reader) LabelNames() []string {
-	return slices.DeleteFunc(slices.Clone(r.below.LabelNames()), func(n string) bool { return !r.rights.rights.Traverse(privilege.Node, n) })
-}
-
-// TypeNames gives the types by which something is seen.
-func (r *reader) TypeNames() []string {
-	return slices.DeleteFunc(slices.Clone(r.below.TypeNames()), func(n string) bool { return !r.rights.rights.Traverse(privilege.Relationship, n) })
-}
-
-// SchemaNames gives those by which something could be seen.
-func (r *reader) SchemaNames(relationship bool) []string {
-	kind := privilege.Node
-	if relationship {
-		kind = privilege.Relationship
-	}
-	return slices.DeleteFunc(r.below.SchemaNames(relationship), func(n string) bool { return !r.rights.rights.Traverse(kind, n) })
-}
-
-// SearchText gives the hits that are seen, by properties that are seen.
-func (r *reader) SearchText(ctx context.Context, idx graph.IndexID, query string, o graph.TextSearch) ([]graph.Hit, error) {
-	hits, err := r.below.SearchText(ctx, idx, query, o)
-	return r.hits(idx, hits, err)
-}
-
-// SearchVector gives the hits that are seen, by properties that are seen.
-func (r *reader) SearchVector(ctx context.Context, idx graph.IndexID, query []float32, k int) ([]graph.Hit, error) {
-	hits, err := r.below.SearchVector(ctx, idx, query, k)
-	return r.hits(idx, hits, err)
-}
-
-func (r *reader) hits(idx graph.IndexID, hits []graph.Hit, err error) ([]graph.Hit, error) {
-	if err != nil {
-		return nil, err
-	}
-	x := r.index(idx)
-	var out []graph.Hit
-	for _, h := range hits {
-		var sees bool
-		if x.Relationship {
-			ends := make([]graph.RelEnds, 1)
-			if err := r.below.RelEnds([]graph.RelID{graph.RelID(h.ID)}, ends); err != nil {
-				return nil, err
-			}
-			sees, err = r.readsRel(ends[0], x.Properties...)
-		} else {
-			sees, err = r.readsNode(graph.NodeID(h.ID), x.Properties...)
-		}
-		if err != nil {
-			return nil, err
-		}
-		if sees {
-			out = append(out, h)
-		}
-	}
-	return out, nil
-}
-
-func (r *reader) index(id graph.IndexID) graph.Index {
-	for _, x := range r.below.Indexes() {
-		if x.ID == id {
-			return x
-		}
-	}
-	return graph.Index{}
 }

@@ -16,12 +16,12 @@ import (
 
 // answered are the methods of exec.Graph that a Graph answers by what its user may do.
 var answered = strings.Fields(`CreateNode CreateRel SetNodeProperty SetRelProperty AddLabel RemoveLabel DeleteNode DeleteRel EnsureLabel EnsureType EnsureKey CreateIndex DropIndex CreateConstraint DropConstraint ChangeGraphType
-	LabelNames TypeNames SchemaNames SearchText SearchVector ScanNodes ScanLabel ScanRels SeekNodes SeekRels FindNodes NodesExist NodeLabels HasLabel NodeProperty NodeColumn IndexOrder FixedNodes RelProperty NodeProperties RelProperties RelEnds
+	LabelNames TypeNames SchemaNames SearchText SearchVector ScanNodes ScanLabel ScanRels SeekNodes SeekRels FindNodes NodesExist NodeLabels HasLabel NodeProperty NodeColumn FixedNodes RelProperty NodeProperties RelProperties RelEnds
 	Expand ExpandInto Degree NodeCount RelCount`)
 
 // passed are those that tell nothing about elements: names that the query itself
 // uses, estimates for the planner, the schema, and what the transaction wrote itself.
-var passed = strings.Fields(`Label Type Key LabelName TypeName KeyName KeyNames Indexes IndexReads Constraints EstimateNodes EstimateRels EstimateDegree EstimatePerValue EstimateEntries EstimateShare SchemaVersion
+var passed = strings.Fields(`Label Type Key LabelName TypeName KeyName KeyNames Indexes IndexReads Constraints EstimateNodes EstimateRels EstimateDegree EstimatePerValue EstimateEntries EstimateShare IndexOrder SchemaVersion
 	TextAnalyzers AwaitIndexes NodeDeleted RelDeleted WriteCount LockNode LockRel`)
 
 func TestEveryMethodIsDecided(t *testing.T) {

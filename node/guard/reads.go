@@ -1,95 +1,142 @@
 package guard
 
 import (
-	"graticule/catalog/privilege"
+	"slices"
+
 	"graticule/graph"
 )
 
-// nodes leaves nodes out of a cursor.
-type nodes struct {
+// keepMarked moves the marked items to the front, and returns how many they are.
+func keepMarked[T any](items []T, marks []bool) int {
+	kept := 0
+	for i, marked := range marks {
+		items[kept] = items[i]
+		if marked {
+			kept++
+		}
+	}
+	return kept
+}
+
+// keepNodes moves to the front the nodes for which all decisions hold, and returns how many they are.
+func (r *reader) keepNodes(ids []graph.NodeID, all ...*decision) (int, error) {
+	s := r.take()
+	defer r.release(s)
+	marks := filled(&s.marks, len(ids))
+	for _, d := range all {
+		if err := r.narrowNodes(d, ids, marks); err != nil {
+			return 0, err
+		}
+	}
+	return keepMarked(ids, marks), nil
+}
+
+// nodeCursor leaves nodes out of a cursor.
+type nodeCursor struct {
 	graph.NodeCursor
-	keep func(graph.NodeID) (bool, error)
+	r         *reader
+	decisions []*decision
 }
 
 // Next gives the next nodes that are seen.
-func (n nodes) Next(buf []graph.NodeID) (int, error) {
+func (c *nodeCursor) Next(buf []graph.NodeID) (int, error) {
 	for {
-		got, err := n.NodeCursor.Next(buf)
+		got, err := c.NodeCursor.Next(buf)
 		if err != nil || got == 0 {
 			return 0, err
 		}
-		kept := 0
-		for _, id := range buf[:got] {
-			yes, err := n.keep(id)
-			if err != nil {
-				return 0, err
-			}
-			if yes {
-				buf[kept] = id
-				kept++
-			}
-		}
-		if kept > 0 {
-			return kept, nil
+		if kept, err := c.r.keepNodes(buf[:got], c.decisions...); err != nil || kept > 0 {
+			return kept, err
 		}
 	}
 }
 
-// rels leaves relationships out of a cursor.
-type rels struct {
+// relCursor leaves relationships out of a cursor.
+type relCursor struct {
 	graph.RelCursor
-	keep func(graph.RelEnds) (bool, error)
+	r     *reader
+	reads []*decision
+	marks []bool
 }
 
 // Next gives the next relationships that are seen.
-func (r rels) Next(ids []graph.RelID, ends []graph.RelEnds) (int, error) {
+func (c *relCursor) Next(ids []graph.RelID, ends []graph.RelEnds) (int, error) {
 	for {
-		got, err := r.RelCursor.Next(ids, ends)
+		got, err := c.RelCursor.Next(ids, ends)
 		if err != nil || got == 0 {
 			return 0, err
 		}
-		kept := 0
-		for i := range got {
-			e := ends[i]
-			e.Exists = true
-			yes, err := r.keep(e)
-			if err != nil {
-				return 0, err
-			}
-			if yes {
-				ids[kept], ends[kept] = ids[i], ends[i]
-				kept++
+		marks := filled(&c.marks, got)
+		err = c.r.narrowByEnds(ids[:got], ends, marks)
+		for _, d := range c.reads {
+			if err == nil && d != c.r.rels.traverse {
+				err = c.r.narrowRels(d, ids[:got], marks)
 			}
 		}
-		if kept > 0 {
+		if err != nil {
+			return 0, err
+		}
+		keepMarked(ends, marks)
+		if kept := keepMarked(ids, marks); kept > 0 {
 			return kept, nil
 		}
 	}
 }
 
+func (r *reader) traversing(c graph.NodeCursor) graph.NodeCursor {
+	if r.nodes.traverse.always {
+		return c
+	}
+	return &nodeCursor{c, r, []*decision{r.nodes.traverse}}
+}
+
 // ScanNodes gives the nodes that are seen.
-func (r *reader) ScanNodes() graph.NodeCursor { return nodes{r.below.ScanNodes(), r.seesNode} }
+func (r *reader) ScanNodes() graph.NodeCursor { return r.traversing(r.below.ScanNodes()) }
 
 // ScanLabel gives the nodes of a label that are seen.
 func (r *reader) ScanLabel(l graph.LabelID) graph.NodeCursor {
-	return nodes{r.below.ScanLabel(l), r.seesNode}
+	return r.traversing(r.below.ScanLabel(l))
 }
 
 // ScanRels gives the relationships that are seen.
 func (r *reader) ScanRels(t graph.TypeID) graph.RelCursor {
-	return rels{r.below.ScanRels(t), r.seesRel}
+	if r.rels.traverse.always {
+		return r.below.ScanRels(t)
+	}
+	return &relCursor{RelCursor: r.below.ScanRels(t), r: r}
 }
 
 // SeekNodes gives the nodes that are seen by properties that are seen.
 func (r *reader) SeekNodes(idx graph.IndexID, q graph.RangeQuery) graph.NodeCursor {
-	keys := r.index(idx).Properties
-	return nodes{r.below.SeekNodes(idx, q), func(id graph.NodeID) (bool, error) { return r.readsNode(id, keys...) }}
+	return &nodeCursor{r.below.SeekNodes(idx, q), r, r.indexed(&r.nodes, idx)}
 }
 
 // SeekRels gives the relationships that are seen by properties that are seen.
 func (r *reader) SeekRels(idx graph.IndexID, q graph.RangeQuery) graph.RelCursor {
-	keys := r.index(idx).Properties
-	return rels{r.below.SeekRels(idx, q), func(e graph.RelEnds) (bool, error) { return r.readsRel(e, keys...) }}
+	return &relCursor{RelCursor: r.below.SeekRels(idx, q), r: r, reads: r.indexed(&r.rels, idx)}
+}
+
+// indexed returns the decisions that must hold for an entry of an index to be seen.
+func (r *reader) indexed(of *decisions, idx graph.IndexID) []*decision {
+	if len(of.named) == 0 {
+		return []*decision{of.others}
+	}
+	out := []*decision{of.traverse}
+	for _, key := range r.index(idx).Properties {
+		if d := of.read(key); !slices.Contains(out, d) {
+			out = append(out, d)
+		}
+	}
+	return out
+}
+
+func (r *reader) index(id graph.IndexID) graph.Index {
+	for _, x := range r.below.Indexes() {
+		if x.ID == id {
+			return x
+		}
+	}
+	return graph.Index{}
 }
 
 // FindNodes gives the nodes that are seen by properties that are seen.
@@ -97,23 +144,16 @@ func (r *reader) FindNodes(labels []graph.LabelID, keys []graph.KeyID, values []
 	from := len(out)
 	out, err := r.below.FindNodes(labels, keys, values, out)
 	if err != nil {
-		return out, err
+		return out[:from], err
 	}
-	names := make([]string, len(keys))
-	for i, k := range keys {
-		names[i] = r.KeyName(k)
-	}
-	kept := out[:from]
-	for _, id := range out[from:] {
-		yes, err := r.readsNode(id, names...)
-		if err != nil {
-			return kept, err
-		}
-		if yes {
-			kept = append(kept, id)
+	all := append(make([]*decision, 0, 4), r.nodes.traverse)
+	for _, key := range keys {
+		if d := r.nodeKey(key); !slices.Contains(all, d) {
+			all = append(all, d)
 		}
 	}
-	return kept, nil
+	kept, err := r.keepNodes(out[from:], all...)
+	return out[:from+kept], err
 }
 
 // NodesExist tells which nodes are there to be seen.
@@ -121,21 +161,7 @@ func (r *reader) NodesExist(ids []graph.NodeID, out []bool) error {
 	if err := r.below.NodesExist(ids, out); err != nil {
 		return err
 	}
-	return r.hide(ids, out)
-}
-
-// hide takes back what is said of nodes that are not seen.
-func (r *reader) hide(ids []graph.NodeID, out []bool) error {
-	for i, id := range ids {
-		if out[i] {
-			yes, err := r.seesNode(id)
-			if err != nil {
-				return err
-			}
-			out[i] = yes
-		}
-	}
-	return nil
+	return r.narrowNodes(r.nodes.traverse, ids, out)
 }
 
 // HasLabel tells which nodes that are seen have a label.
@@ -143,24 +169,57 @@ func (r *reader) HasLabel(ids []graph.NodeID, label graph.LabelID, out []bool) e
 	if err := r.below.HasLabel(ids, label, out); err != nil {
 		return err
 	}
-	return r.hide(ids, out)
+	return r.narrowNodes(r.nodes.traverse, ids, out)
 }
 
 // NodeLabels gives the labels of nodes that are seen.
 func (r *reader) NodeLabels(ids []graph.NodeID, out *graph.LabelSets) error {
-	var all graph.LabelSets
-	if err := r.below.NodeLabels(ids, &all); err != nil {
+	if err := r.below.NodeLabels(ids, out); err != nil {
 		return err
 	}
-	out.Reset()
-	for i := range ids {
-		labels := all.Label[all.Offset[i]:all.Offset[i+1]]
-		if r.decide("n", labels, func(names []string) bool { return r.rights.rights.Traverse(privilege.Node, names...) }) {
-			out.Label = append(out.Label, labels...)
-		}
-		out.Offset = append(out.Offset, int32(len(out.Label)))
+	s := r.take()
+	defer r.release(s)
+	marks := nonEmpty(out.Offset, &s.marks)
+	if err := r.narrowNodes(r.nodes.traverse, ids, marks); err != nil {
+		return err
 	}
+	each := spread(out.Offset, marks, &s.applies)
+	out.Label = out.Label[:keepMarked(out.Label, each)]
+	recount(out.Offset, each)
 	return nil
+}
+
+// nonEmpty marks the rows of a compressed sparse row batch that have items.
+func nonEmpty(offsets []int32, buffer *[]bool) []bool {
+	marks := resize(buffer, len(offsets)-1)
+	for i := range marks {
+		marks[i] = offsets[i] < offsets[i+1]
+	}
+	return marks
+}
+
+// spread gives each item the mark of its row.
+func spread(offsets []int32, rows []bool, buffer *[]bool) []bool {
+	items := resize(buffer, int(offsets[len(rows)]))
+	for i, marked := range rows {
+		for j := offsets[i]; j < offsets[i+1]; j++ {
+			items[j] = marked
+		}
+	}
+	return items
+}
+
+// recount sets the offsets to what they are once the unmarked items are gone.
+func recount(offsets []int32, items []bool) {
+	at, kept := int32(0), int32(0)
+	for i, end := range offsets {
+		for ; at < end; at++ {
+			if items[at] {
+				kept++
+			}
+		}
+		offsets[i] = kept
+	}
 }
 
 // NodeProperty gives values that are seen.
@@ -168,16 +227,7 @@ func (r *reader) NodeProperty(ids []graph.NodeID, key graph.KeyID, out []graph.V
 	if err := r.below.NodeProperty(ids, key, out); err != nil {
 		return err
 	}
-	for i, id := range ids {
-		yes, err := r.readsNode(id, r.KeyName(key))
-		if err != nil {
-			return err
-		}
-		if !yes {
-			out[i] = graph.Null
-		}
-	}
-	return nil
+	return mask(r, ids, out, r.nodeKey(key), (*reader).narrowNodes)
 }
 
 // RelProperty gives values that are seen.
@@ -185,17 +235,64 @@ func (r *reader) RelProperty(ids []graph.RelID, key graph.KeyID, out []graph.Val
 	if err := r.below.RelProperty(ids, key, out); err != nil {
 		return err
 	}
-	ends := make([]graph.RelEnds, len(ids))
-	if err := r.below.RelEnds(ids, ends); err != nil {
+	return mask(r, ids, out, r.relKey(key), (*reader).narrowRels)
+}
+
+// mask sets to null the values of the elements for which d does not hold.
+func mask[ID ~uint64](
+	r *reader, ids []ID, values []graph.Value, d *decision, narrow func(*reader, *decision, []ID, []bool) error,
+) error {
+	if allVisible(r, d, ids) {
+		return nil
+	}
+	s := r.take()
+	defer r.release(s)
+	marks := resize(&s.marks, len(ids))
+	for i := range marks {
+		marks[i] = !values[i].IsNull()
+	}
+	err := narrow(r, d, ids, marks)
+	for i, marked := range marks {
+		if !marked || err != nil {
+			values[i] = graph.Null
+		}
+	}
+	return err
+}
+
+// allVisible reports whether d is known to hold for all ids, as it usually is for ids that came from this reader.
+func allVisible[ID ~uint64](r *reader, d *decision, ids []ID) bool {
+	if d.always || r.memo == nil {
+		return d.always
+	}
+	t := r.memo.tables[d.table].Load()
+	for _, id := range ids {
+		if t.get(uint64(id)) != visible {
+			return false
+		}
+	}
+	return true
+}
+
+// NodeColumn gives values that are seen.
+func (r *reader) NodeColumn(ids []graph.NodeID, key graph.KeyID, out *graph.Column) error {
+	d := r.nodeKey(key)
+	if err := r.below.NodeColumn(ids, key, out); err != nil || allVisible(r, d, ids) {
 		return err
 	}
-	for i := range ids {
-		yes, err := r.readsRel(ends[i], r.KeyName(key))
-		if err != nil {
-			return err
-		}
-		if !yes {
-			out[i] = graph.Null
+	s := r.take()
+	defer r.release(s)
+	marks := filled(&s.marks, len(ids))
+	if err := r.narrowNodes(d, ids, marks); err != nil || !slices.Contains(marks, false) {
+		return err
+	}
+	s.column.CopyFrom(out)
+	out.Reset()
+	for i, marked := range marks {
+		if marked {
+			out.AppendFrom(&s.column, i)
+		} else {
+			out.Append(graph.Null)
 		}
 	}
 	return nil
@@ -206,9 +303,9 @@ func (r *reader) NodeProperties(id graph.NodeID, out []graph.Property) ([]graph.
 	from := len(out)
 	out, err := r.below.NodeProperties(id, out)
 	if err != nil {
-		return out, err
+		return out[:from], err
 	}
-	return keep(out, from, func(key string) (bool, error) { return r.readsNode(id, key) }, r.KeyName)
+	return keepProperties(out, from, r.nodeKey, func(d *decision) (bool, error) { return r.holds(d, false, uint64(id)) })
 }
 
 // RelProperties gives the properties that are seen.
@@ -216,23 +313,47 @@ func (r *reader) RelProperties(id graph.RelID, out []graph.Property) ([]graph.Pr
 	from := len(out)
 	out, err := r.below.RelProperties(id, out)
 	if err != nil {
-		return out, err
-	}
-	ends := make([]graph.RelEnds, 1)
-	if err := r.below.RelEnds([]graph.RelID{id}, ends); err != nil {
 		return out[:from], err
 	}
-	return keep(out, from, func(key string) (bool, error) { return r.readsRel(ends[0], key) }, r.KeyName)
+	return keepProperties(out, from, r.relKey, func(d *decision) (bool, error) { return r.holds(d, true, uint64(id)) })
 }
 
-func keep(ps []graph.Property, from int, reads func(string) (bool, error), name func(graph.KeyID) string) ([]graph.Property, error) {
-	kept := ps[:from]
-	for _, p := range ps[from:] {
-		yes, err := reads(name(p.Key))
-		if err != nil {
-			return kept, err
+// holds decides on one element.
+func (r *reader) holds(d *decision, relationship bool, id uint64) (bool, error) {
+	if d.always {
+		return true, nil
+	}
+	if v := r.tableOf(d, 0).get(id); v != undecided {
+		return v == visible, nil
+	}
+	s := r.take()
+	defer r.release(s)
+	var err error
+	if marks := filled(&s.marks, 1); relationship {
+		s.rels = append(s.rels[:0], graph.RelID(id))
+		err = r.narrowRels(d, s.rels, marks)
+	} else {
+		s.nodes = append(s.nodes[:0], graph.NodeID(id))
+		err = r.narrowNodes(d, s.nodes, marks)
+	}
+	return s.marks[0] && err == nil, err
+}
+
+func keepProperties(
+	all []graph.Property, from int, decisionOf func(graph.KeyID) *decision, holds func(*decision) (bool, error),
+) ([]graph.Property, error) {
+	kept := all[:from]
+	var last *decision
+	var seen bool
+	for _, p := range all[from:] {
+		if d := decisionOf(p.Key); d != last {
+			var err error
+			if seen, err = holds(d); err != nil {
+				return kept, err
+			}
+			last = d
 		}
-		if yes {
+		if seen {
 			kept = append(kept, p)
 		}
 	}
@@ -241,154 +362,64 @@ func keep(ps []graph.Property, from int, reads func(string) (bool, error), name 
 
 // RelEnds tells of relationships that are seen.
 func (r *reader) RelEnds(ids []graph.RelID, out []graph.RelEnds) error {
-	if err := r.below.RelEnds(ids, out); err != nil {
+	if err := r.below.RelEnds(ids, out); err != nil || r.rels.traverse.always {
 		return err
 	}
-	for i := range out {
-		if out[i].Deleted { // by this transaction, which saw it
-			continue
-		}
-		yes, err := r.seesRel(out[i])
-		if err != nil {
-			return err
-		}
-		if !yes {
+	s := r.take()
+	defer r.release(s)
+	marks := resize(&s.marks, len(ids))
+	for i := range marks {
+		marks[i] = out[i].Exists
+	}
+	err := r.narrowByEnds(ids, out, marks)
+	for i, marked := range marks {
+		if !marked && !out[i].Deleted { // deleted by this transaction, which saw it
 			out[i] = graph.RelEnds{}
 		}
 	}
-	return nil
+	return err
 }
 
 // Expand gives the relationships that are seen.
 func (r *reader) Expand(req *graph.ExpandRequest, out *graph.Adjacency) error {
-	var all graph.Adjacency
 	from := req.Source
-	if err := r.below.Expand(req, &all); err != nil {
+	if err := r.below.Expand(req, out); err != nil {
 		return err
 	}
-	out.Reset()
-	return r.adjacent(&all, out, func(i int) graph.NodeID { return req.Sources[from+i] })
+	return r.narrowAdjacency(req.Sources[from:], out)
 }
 
 // ExpandInto gives the relationships that are seen.
 func (r *reader) ExpandInto(from, to []graph.NodeID, dir graph.Direction, types []graph.TypeID, out *graph.Adjacency) error {
-	var all graph.Adjacency
-	if err := r.below.ExpandInto(from, to, dir, types, &all); err != nil {
+	if err := r.below.ExpandInto(from, to, dir, types, out); err != nil {
 		return err
 	}
-	out.Reset()
-	return r.adjacent(&all, out, func(i int) graph.NodeID { return from[i] })
+	return r.narrowAdjacency(from, out)
 }
 
-// adjacent copies what is seen of the relationships of sources.
-func (r *reader) adjacent(all, out *graph.Adjacency, source func(int) graph.NodeID) error {
-	for i := range len(all.Offset) - 1 {
-		low, high := all.Offset[i], all.Offset[i+1]
-		sees := low < high
-		if sees {
-			var err error
-			if sees, err = r.seesNode(source(i)); err != nil {
-				return err
-			}
-		}
-		for j := low; sees && j < high; j++ {
-			if !r.seesType(all.Type[j]) {
-				continue
-			}
-			yes, err := r.seesNode(all.Neighbour[j])
-			if err != nil {
-				return err
-			}
-			if yes {
-				out.Add(all.Rel[j], all.Type[j], all.Neighbour[j], all.Outgoing[j])
-			}
-		}
-		out.EndSource()
+// narrowAdjacency removes what is not seen of the relationships of the first sources.
+func (r *reader) narrowAdjacency(sources []graph.NodeID, a *graph.Adjacency) error {
+	if r.rels.traverse.always || len(a.Rel) == 0 {
+		return nil
 	}
-	return nil
-}
-
-// Degree counts the relationships that are seen.
-func (r *reader) Degree(ids []graph.NodeID, dir graph.Direction, types []graph.TypeID, out []int64) error {
-	clear(out[:len(ids)])
-	req := graph.ExpandRequest{Sources: ids, Direction: dir, Types: types}
-	for !req.Done() {
-		var adj graph.Adjacency
-		first := req.Source
-		if err := r.Expand(&req, &adj); err != nil {
-			return err
-		}
-		for i := range len(adj.Offset) - 1 {
-			out[first+i] += int64(adj.Offset[i+1] - adj.Offset[i])
-		}
-	}
-	return nil
-}
-
-// countBatch is how many elements are looked at at once to count them.
-const countBatch = 1024
-
-// NodeCount counts the nodes that are seen, one by one.
-func (r *reader) NodeCount(label graph.LabelID) int64 {
-	c := r.ScanNodes()
-	if label != graph.AnyLabel {
-		c.Close()
-		c = r.ScanLabel(label)
-	}
-	defer c.Close()
-	buf := make([]graph.NodeID, countBatch)
-	total := int64(0)
-	for {
-		n, err := c.Next(buf)
-		if err != nil || n == 0 {
-			return total
-		}
-		total += int64(n)
-	}
-}
-
-// RelCount counts the relationships that are seen, one by one.
-func (r *reader) RelCount(start graph.LabelID, typ graph.TypeID, end graph.LabelID) (int64, bool) {
-	c := r.ScanRels(typ)
-	defer c.Close()
-	ids, ends := make([]graph.RelID, countBatch), make([]graph.RelEnds, countBatch)
-	total := int64(0)
-	has := func(id graph.NodeID, label graph.LabelID) bool {
-		if label == graph.AnyLabel {
-			return true
-		}
-		out := make([]bool, 1)
-		return r.HasLabel([]graph.NodeID{id}, label, out) == nil && out[0]
-	}
-	for {
-		n, err := c.Next(ids, ends)
-		if err != nil || n == 0 {
-			return total, true
-		}
-		for _, e := range ends[:n] {
-			if has(e.Start, start) && has(e.End, end) {
-				total++
-			}
-		}
-	}
-}
-
-// NodeColumn gives values that are seen.
-func (r *reader) NodeColumn(ids []graph.NodeID, key graph.KeyID, out *graph.Column) error {
-	values := make([]graph.Value, len(ids))
-	if err := r.NodeProperty(ids, key, values); err != nil {
+	s := r.take()
+	defer r.release(s)
+	rows := nonEmpty(a.Offset, &s.marks)
+	if err := r.narrowNodes(r.nodes.traverse, sources[:len(rows)], rows); err != nil {
 		return err
 	}
-	out.Reset()
-	for _, v := range values {
-		out.Append(v)
+	marks := spread(a.Offset, rows, &s.applies)
+	if err := r.narrowNodes(r.nodes.traverse, a.Neighbour, marks); err != nil {
+		return err
 	}
+	if err := r.narrowByType(a.Rel, a.Type, marks); err != nil || !slices.Contains(marks, false) {
+		return err
+	}
+	n := keepMarked(a.Rel, marks)
+	keepMarked(a.Type, marks)
+	keepMarked(a.Neighbour, marks)
+	keepMarked(a.Outgoing, marks)
+	a.Rel, a.Type, a.Neighbour, a.Outgoing = a.Rel[:n], a.Type[:n], a.Neighbour[:n], a.Outgoing[:n]
+	recount(a.Offset, marks)
 	return nil
 }
-
-// IndexOrder gives no order: an index leaves out nodes that are seen while their
-// property is not, and these have a place in the result.
-func (r *reader) IndexOrder(graph.IndexID) (int64, bool) { return 0, false }
-
-// FixedNodes tells nothing: nodes and labels may be hidden.
-func (r *reader) FixedNodes(graph.LabelID) (int64, bool) { return 0, false }

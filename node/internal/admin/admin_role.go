@@ -5,11 +5,14 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"time"
 
 	"graticule/catalog"
 	"graticule/catalog/privilege"
+	"graticule/catalog/propertyrule"
 	"graticule/cypher/ast"
 	"graticule/cypher/notice"
+	"graticule/node/internal/failure"
 	"graticule/node/internal/local"
 	"graticule/replication"
 	"graticule/status"
@@ -258,13 +261,29 @@ func (a *administration) privilegesOf(cmd *ast.GrantPrivilege) ([]privilege.Priv
 			segments = append(segments, "USER("+a.name(u)+")")
 		}
 	}
+	rule, segments, err := a.ruleOf(cmd, segments)
+	if err != nil {
+		return nil, err
+	}
 	var out []privilege.Privilege
 	for _, g := range graphs {
 		for _, r := range resources {
 			for _, s := range segments {
-				out = append(out, privilege.Privilege{Action: cmd.Action, Resource: r, Graph: g, Segment: s, Immutable: cmd.Immutable})
+				out = append(out, privilege.Privilege{Action: cmd.Action, Resource: r, Graph: g, Segment: s, Immutable: cmd.Immutable, Rule: rule})
 			}
 		}
 	}
 	return out, nil
+}
+
+// ruleOf compiles the FOR pattern of a command, whose segment then replaces the given ones.
+func (a *administration) ruleOf(cmd *ast.GrantPrivilege, segments []string) (privilege.Rule, []string, error) {
+	if cmd.Rule == nil {
+		return privilege.Rule{}, segments, nil
+	}
+	if err := a.state.Require(replication.Level3, "a privilege by property value"); err != nil {
+		return privilege.Rule{}, nil, failure.Of(err)
+	}
+	rule, segment, err := propertyrule.Compile(cmd.Rule, a.params, time.Now())
+	return rule, []string{segment}, err
 }
