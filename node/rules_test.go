@@ -1,0 +1,60 @@
+package node_test
+
+import (
+	"reflect"
+	"testing"
+
+	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
+)
+
+func TestPrivilegesByPropertyValue(t *testing.T) {
+	t.Parallel()
+	c := startCluster(t, "eu")
+	admin := c.driver("bolt", c.members[0])
+	c.userWith(admin, "rita")
+	c.run(admin, "GRANT MATCH {*} ON GRAPH * FOR (n:Doc) WHERE n.region IN $regions TO rita_role",
+		map[string]any{"regions": []any{"eu", "uk"}})
+	c.run(admin, "GRANT MATCH {*} ON GRAPH * FOR ()-[r:CITES]-() WHERE NOT r.weight > 6 TO rita_role", nil)
+	c.run(admin, "DENY READ {i} ON GRAPH neo4j FOR ({region: 'uk'}) TO rita_role", nil)
+	c.run(admin, `UNWIND range(0, 11) AS i CREATE (n:Doc {i: i, region: ['eu', 'uk', 'us'][i % 3]})
+		WITH collect(n) AS all UNWIND range(0, 10) AS i WITH i, all[i] AS a, all[i + 1] AS b
+		CREATE (a)-[:CITES {weight: i}]->(b)`, nil)
+	rita := c.as("bolt", c.members[0], "rita", testPassword)
+	expect := func(d neo4j.DriverWithContext, query string, want ...any) {
+		t.Helper()
+		if got := c.run(d, query, nil); !reflect.DeepEqual(got, [][]any{want}) {
+			t.Errorf("%s: %v, want %v", query, got, want)
+		}
+	}
+	const (
+		nodes, rels = int64(8), int64(3)
+		count       = "MATCH (n) RETURN count(n), sum(n.i)"
+		commands    = "SHOW ROLE rita_role PRIVILEGES AS COMMANDS YIELD command WHERE command CONTAINS ' FOR ' RETURN collect(command)"
+	)
+	expect(rita, count, nodes, int64(18))
+	expect(rita, "CALL gds.graph.project('all', '*', '*') YIELD nodeCount, relationshipCount RETURN *", nodes, rels)
+	expect(rita, `CALL gds.graph.project('docs', {Doc: {properties: {i: {defaultValue: 0}}}}, {CITES: {properties: 'weight'}})
+		YIELD nodeCount, relationshipCount RETURN *`, nodes, rels)
+	expect(rita, "CALL gds.graph.nodeProperty.stream('docs', 'i') YIELD propertyValue RETURN sum(propertyValue)", int64(18))
+	expect(rita, `MATCH (a) OPTIONAL MATCH (a)-->(b) WITH gds.graph.project('cypher', a, b) AS g
+		RETURN g.nodeCount, g.relationshipCount`, nodes, rels)
+
+	shown := []any{
+		"DENY READ {`i`} ON GRAPH `neo4j` FOR (n) WHERE n.region = 'uk' TO `rita_role`",
+		"GRANT MATCH {*} ON GRAPH * FOR ()-[r:CITES]-() WHERE r.weight <= 6 TO `rita_role`",
+		"GRANT MATCH {*} ON GRAPH * FOR (n:Doc) WHERE n.region IN ['eu', 'uk'] TO `rita_role`",
+	}
+	expect(admin, commands, shown)
+	expect(admin, "SHOW ROLE rita_role PRIVILEGES YIELD access, segment WHERE access = 'DENIED' RETURN segment",
+		"FOR((n) WHERE n.region = 'uk')")
+	for _, row := range c.run(admin, "SHOW ROLE rita_role PRIVILEGES AS REVOKE COMMANDS", nil) {
+		c.run(admin, row[0].(string), nil)
+	}
+	expect(admin, commands, []any{})
+	expect(rita, count, int64(0), int64(0))
+	for _, command := range shown {
+		c.run(admin, command.(string), nil)
+	}
+	c.restart()
+	expect(c.as("bolt", c.members[0], "rita", testPassword), count, nodes, int64(18))
+}
