@@ -14,7 +14,7 @@ import (
 )
 
 // privilegeSyntax keeps the text to one privilege: outside quotes, no comment or semicolon can cut the role off.
-var privilegeSyntax = regexp.MustCompile("^(?:[\\pL\\w\\s*?.,(){}-]|`[^`\\\\]*`|'[\\w.:/]*')+$")
+var privilegeSyntax = regexp.MustCompile(`^(?:[\pL\w\s*?.,(){}\[\]:|<>=-]|\x60[^\x60\\]*\x60|'[^'\\]*'|"[^"\\]*")+$`)
 
 // errRollback ends a transaction that was only a probe.
 var errRollback = errors.New("roll back")
