@@ -80,6 +80,12 @@ func (m *Machine) load() error {
 }
 
 func (m *Machine) publish(v *versioned) {
+	if s := v.State; s.keys == nil { // nobody else has it yet
+		s.keys = make(map[string]string, len(s.Databases))
+		for key, d := range s.Databases {
+			s.keys[d.ID] = key
+		}
+	}
 	old := m.now.Swap(v)
 	m.applied.Advance(v.Position.Index)
 	if old != nil {

@@ -33,6 +33,8 @@ type State struct {
 	SystemArchive Archive `json:"systemArchive,omitzero"` // of users, roles and aliases
 
 	Composites map[string]Composite `json:"composites,omitempty"` // by lower-case name
+
+	keys map[string]string // of Databases, by id; a hint that only published states have
 }
 
 // recentMax is how many commands are known again when they come twice.
@@ -105,7 +107,7 @@ type Database struct {
 	Incarnation uint64   `json:"incarnation"`
 	Primaries   int      `json:"primaries"`   // requested
 	Secondaries int      `json:"secondaries"` // requested
-	Founders    []string `json:"founders"`    // members its raft group was founded with
+	Founders    []string `json:"founders"`    // members its raft group was founded with; the first should lead
 	Voters      []string `json:"voters"`      // servers of primaries
 	Readers     []string `json:"readers"`     // servers of secondaries
 	Offline     bool     `json:"offline"`
@@ -148,6 +150,7 @@ func newState() *State {
 // clone copies the maps; entries are replaced, never changed.
 func (s *State) clone() *State {
 	c := *s
+	c.keys = nil
 	c.Servers, c.Databases, c.Users = maps.Clone(s.Servers), maps.Clone(s.Databases), maps.Clone(s.Users)
 	c.Aliases, c.Roles = maps.Clone(s.Aliases), maps.Clone(s.Roles)
 	c.Composites = maps.Clone(s.Composites)
@@ -171,6 +174,9 @@ func (s *State) Find(name string) *Database {
 
 // ByID gives the database of an id, an empty one when there is none.
 func (s *State) ByID(id string) *Database {
+	if d := s.Databases[s.keys[id]]; d != nil && d.ID == id {
+		return d
+	}
 	for _, d := range s.Databases {
 		if d.ID == id {
 			return d

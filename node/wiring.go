@@ -33,8 +33,9 @@ func (n *Node) wire() {
 		},
 	}
 	n.system.Deps = system.Deps{
-		Resources: &n.local,
-		Peers:     &n.peers,
+		Resources:   &n.local,
+		Peers:       &n.peers,
+		FirstLeader: n.replicas.FirstLeader,
 		Config: system.Config{
 			SystemSecondary:     cfg.SystemSecondary,
 			AllowedDatabases:    cfg.AllowedDatabases,

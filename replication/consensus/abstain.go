@@ -44,5 +44,6 @@ func (e *elector) RequestVote(
 	if e.abstains(string(id)) {
 		return errAbstains
 	}
+	e.rest.end() // a follower that was handed the leadership must not lead with restTimeout
 	return e.messenger.RequestVote(id, target, q, answer)
 }

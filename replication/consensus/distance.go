@@ -38,13 +38,29 @@ func (g *Group) retime(rtt time.Duration) {
 	g.elector.rtt.Store(int64(rtt))
 	g.reloading.Lock()
 	defer g.reloading.Unlock()
-	c, timeout := g.raft.ReloadableConfig(), heartbeatTimeout(rtt)
-	if c.ElectionTimeout == timeout {
-		return
+	g.setTimeouts(g.restingRole())
+}
+
+// setTimeouts gives raft the timeouts of a role. It is called with reloading held.
+func (g *Group) setTimeouts(role int32) {
+	if g.rest.role.Load() != role {
+		g.rest.role.Store(awake) // nothing is answered in raft's place unless its timeout allows for that
+		defer g.rest.role.Store(role)
 	}
+	c, timeout := g.raft.ReloadableConfig(), heartbeatTimeout(g.elector.distance())
+	before := c
 	// Heartbeats come up to a fifth of their timeout apart, and a leader without one for
 	// its lease, which cannot be changed, gives up.
 	c.HeartbeatTimeout, c.ElectionTimeout = min(timeout, g.elector.lease*7/2), timeout
+	switch role {
+	case restingLeader:
+		c.HeartbeatTimeout = max(c.HeartbeatTimeout, g.elector.lease*5/2)
+	case restingFollower:
+		c.HeartbeatTimeout = restTimeout
+	}
+	if c.ElectionTimeout = max(timeout, c.HeartbeatTimeout); c == before {
+		return
+	}
 	if err := g.raft.ReloadConfig(c); err != nil {
 		g.cfg.Logger.Error("raft does not take its own settings", "error", err)
 	}

@@ -44,6 +44,9 @@ type elector struct {
 	done       chan struct{}
 	away       away
 	pulses     pulses
+	rest       *rest
+
+	yieldsUntil atomic.Pointer[time.Time] // see BootstrapLedBy
 
 	mu   sync.Mutex
 	mine raft.RequestPreVoteRequest // the last one this member sent
@@ -59,7 +62,7 @@ type messenger interface {
 func newElector(m messenger, cfg Config) *elector {
 	e := &elector{messenger: m, heartbeats: cfg.Heartbeats, group: cfg.Group, self: cfg.Server, lease: leaseOf(cfg.RTT), done: make(chan struct{})}
 	e.rtt.Store(int64(cfg.RTT))
-	e.abstain = cfg.Abstain
+	e.abstain, e.rest = cfg.Abstain, &rest{end: func() {}}
 	return e
 }
 
@@ -73,6 +76,9 @@ func (*elector) SetHeartbeatHandler(func(raft.RPC)) {}
 func (e *elector) RequestPreVote(id raft.ServerID, target raft.ServerAddress, q *raft.RequestPreVoteRequest, answer *raft.RequestPreVoteResponse) error {
 	if e.abstains(string(id)) {
 		return errAbstains
+	}
+	if e.yields(q.LastLogIndex) {
+		return errHeadStart
 	}
 	e.mu.Lock()
 	e.mine = *q
@@ -97,7 +103,7 @@ func (e *elector) admit(m raft.RPC) bool {
 	if r == nil {
 		return true
 	}
-	contact := r.LastContact()
+	contact := e.rest.lastContact(r)
 	if !e.untimely(r, q, contact) {
 		return true
 	}
@@ -120,7 +126,7 @@ func (e *elector) untimely(r *raft.Raft, q *raft.RequestPreVoteRequest, contact 
 	switch r.State() {
 	case raft.Follower:
 		_, leader := r.LeaderWithID()
-		return leader != "" && string(leader) != string(q.ID) && r.LastContact().Equal(contact)
+		return leader != "" && string(leader) != string(q.ID) && e.rest.lastContact(r).Equal(contact)
 	case raft.Candidate:
 		e.mu.Lock()
 		defer e.mu.Unlock()
@@ -134,9 +140,11 @@ const firstElection = 50 * time.Millisecond
 
 // standFirst spares a new group the silence after which somebody would stand for
 // election: one of the founders does so as soon as the others should be there. Which
-// one depends on the group, so that not one server leads all of them.
-func (g *Group) standFirst(founders []string) {
-	chosen := slices.MinFunc(founders, func(a, b string) int { return cmp.Compare(rank(g.cfg.Group, a), rank(g.cfg.Group, b)) })
+// one, unless it is chosen, depends on the group, so that not one server leads all of them.
+func (g *Group) standFirst(founders []string, chosen string) {
+	if chosen == "" {
+		chosen = slices.MinFunc(founders, func(a, b string) int { return cmp.Compare(rank(g.cfg.Group, a), rank(g.cfg.Group, b)) })
+	}
 	if chosen != g.cfg.Server {
 		return
 	}
@@ -186,7 +194,7 @@ func silenceMax(rtt time.Duration) time.Duration { return heartbeatTimeout(rtt) 
 // raft looks at random times, and may find out only after three times the timeout.
 func (g *Group) watchLeader() {
 	defer g.wg.Done()
-	timer := time.NewTimer(silenceMax(g.cfg.RTT))
+	timer := g.rest.silent
 	defer timer.Stop()
 	look := time.NewTimer(idle.UntilTick(distanceLook))
 	defer look.Stop()
@@ -197,16 +205,20 @@ func (g *Group) watchLeader() {
 			return
 		case <-look.C:
 			look.Reset(idle.UntilTick(distanceLook))
+			rtt := g.elector.distance()
 			if g.cfg.Distance != nil {
-				g.retime(far.see(g.cfg.Distance(), time.Now()))
+				rtt = far.see(g.cfg.Distance(), time.Now())
 			}
+			g.retime(rtt)
+			g.wire.closeUnused()
 			continue
 		case <-timer.C:
 		}
 		silence := silenceMax(g.elector.distance())
 		wait := idle.UntilTick(heartbeatTimeout(0))
-		if _, leader := g.raft.LeaderWithID(); leader != "" && g.raft.State() == raft.Follower {
-			if wait = silence - time.Since(g.raft.LastContact()); wait <= 0 {
+		if _, leader := g.raft.LeaderWithID(); (leader != "" || g.rest.role.Load() != awake) && g.raft.State() == raft.Follower {
+			if wait = silence - time.Since(g.rest.lastContact(g.raft)); wait <= 0 {
+				g.endRest()
 				g.lookNow()
 				wait = silence
 			}

@@ -117,6 +117,7 @@ type Group struct {
 	floor     atomic.Uint64 // the index applied then
 	stop      chan struct{}
 	busy      busy
+	rest      rest
 	crowded   atomic.Bool // see SetQuorumFull
 	wg        sync.WaitGroup
 
@@ -192,6 +193,7 @@ func Open(cfg Config) (_ *Group, err error) {
 	rc.SnapshotThreshold, rc.TrailingLogs = math.MaxUint64, math.MaxUint64 // the compactor does both
 	rc.NoSnapshotRestoreOnStart = true
 	g.elector = newElector(g.wire, cfg)
+	g.elector.rest, g.rest.end, g.rest.silent = &g.rest, g.endRest, time.NewTimer(silenceMax(cfg.RTT))
 	g.wire.admit = func(m raft.RPC) bool {
 		if q, ok := m.Command.(*raft.AppendEntriesRequest); ok {
 			g.installer.sawAppend(q)
@@ -247,11 +249,13 @@ func (g *Group) HasState() bool {
 
 // Bootstrap founds the group with these voters; all founding members may call
 // it with the same list.
-func (g *Group) Bootstrap(servers []string) error {
+func (g *Group) Bootstrap(servers []string) error { return g.bootstrap(servers, "") }
+
+func (g *Group) bootstrap(servers []string, first string) error {
 	if err := g.raft.BootstrapCluster(votersOf(servers)).Error(); err != nil && !errors.Is(err, raft.ErrCantBootstrap) {
 		return fmt.Errorf("bootstrap group: %w", err)
 	}
-	g.standFirst(servers)
+	g.standFirst(servers, first)
 	return nil
 }
 
@@ -273,7 +277,7 @@ func (g *Group) watch() {
 		case <-g.stop:
 			return
 		case leads := <-g.raft.LeaderCh():
-			if leads {
+			if g.endRest(); leads {
 				g.becomeReady()
 			}
 		}
@@ -334,7 +338,7 @@ func (g *Group) Silence() time.Duration {
 	if g.IsLeader() {
 		return 0
 	}
-	return time.Since(g.raft.LastContact())
+	return time.Since(g.rest.lastContact(g.raft))
 }
 
 // StepDown hands leadership to another member, if this one has it.

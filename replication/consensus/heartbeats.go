@@ -45,6 +45,11 @@ type heartbeatBatch struct {
 	due   time.Time
 	timer *time.Timer
 	sent  map[string]time.Time // when each group's last heartbeat left, if that was recently
+
+	scheduled  bool                 // the timer is set to due
+	repeated   map[string]*repeated // by group
+	repeatedAt time.Time
+	repeating  bool // a message with them is on its way
 }
 
 // heartbeat is one of a group, on its way.
@@ -101,13 +106,12 @@ func (h *Heartbeats) enqueue(to raft.ServerAddress, b *heartbeat) {
 	batch := h.next[to]
 	if batch == nil {
 		batch = &heartbeatBatch{timer: time.AfterFunc(heartbeatGap, func() { h.deliver(to) }), sent: map[string]time.Time{}}
+		batch.repeated = map[string]*repeated{}
 		h.next[to] = batch
 	}
+	delete(batch.repeated, string(b.group))
 	wait := max(heartbeatsEvery, heartbeatGap-time.Since(batch.sent[string(b.group)]))
-	if due := time.Now().Add(wait); len(batch.beats) == 0 || due.Before(batch.due) {
-		batch.due = due
-		batch.timer.Reset(wait)
-	}
+	batch.schedule(time.Now().Add(wait))
 	batch.beats = append(batch.beats, b)
 }
 
@@ -116,21 +120,32 @@ func (h *Heartbeats) deliver(to raft.ServerAddress) {
 	h.mu.Lock()
 	batch, now := h.next[to], time.Now()
 	beats := batch.beats
-	batch.beats = nil
+	batch.beats, batch.scheduled = nil, false
+	repeats := batch.takeRepeated(now)
 	maps.DeleteFunc(batch.sent, func(_ string, at time.Time) bool { return now.Sub(at) > heartbeatGap })
 	for _, b := range beats {
 		batch.sent[string(b.group)] = now
 	}
 	h.mu.Unlock()
-	if len(beats) == 0 { // the timer was set again as it fired
+	if len(beats)+len(repeats) == 0 { // the timer was set again as it fired
 		return
 	}
 	self := []byte(h.wire.server)
 	q := heartbeatsQuestion{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: self, Addr: self}, beats: beats}
+	for _, r := range repeats {
+		q.beats = append(q.beats, &r.heartbeat)
+	}
 	var a heartbeatsAnswer
 	err := h.wire.ask(to, messageHeartbeats, &q, &a)
-	if err == nil && len(a.answers) != len(beats) {
-		err = fmt.Errorf("%w: %d answers to %d heartbeats", errBadFrame, len(a.answers), len(beats))
+	if err == nil && len(a.answers) != len(q.beats) {
+		err = fmt.Errorf("%w: %d answers to %d heartbeats", errBadFrame, len(a.answers), len(q.beats))
+	}
+	switch {
+	case len(repeats) == 0:
+	case err != nil:
+		h.noteRepeated(batch, repeats, nil)
+	default:
+		h.noteRepeated(batch, repeats, a.answers[len(beats):])
 	}
 	for i, b := range beats {
 		switch {
@@ -153,8 +168,11 @@ func (h *Heartbeats) reply(m any) raft.RPCResponse {
 	}
 	due := make([]chan raft.RPCResponse, len(q.beats))
 	members := make([]*Group, len(q.beats))
+	a, now := &heartbeatsAnswer{answers: make([]*raft.AppendEntriesResponse, len(due))}, time.Now()
 	for i, b := range q.beats {
-		if g := h.member(string(b.group)); g != nil {
+		if g := h.member(string(b.group)); g != nil && g.answersAtRest(b.term, q.ID, &now) {
+			a.answers[i] = &raft.AppendEntriesResponse{Term: b.term, Success: true}
+		} else if g != nil {
 			members[i] = g
 			due[i] = make(chan raft.RPCResponse, 1)
 			select {
@@ -165,7 +183,6 @@ func (h *Heartbeats) reply(m any) raft.RPCResponse {
 	}
 	patience, cancel := context.WithTimeout(h.wire.life, heartbeatPatience)
 	defer cancel()
-	a := &heartbeatsAnswer{answers: make([]*raft.AppendEntriesResponse, len(due))}
 	for i, answer := range due {
 		if answer == nil {
 			continue
@@ -189,7 +206,15 @@ func (h *Heartbeats) reply(m any) raft.RPCResponse {
 
 // beat sends one heartbeat and waits for the answer.
 func (e *elector) beat(id raft.ServerID, target raft.ServerAddress, q *raft.AppendEntriesRequest, a *raft.AppendEntriesResponse) error {
+	resting := e.rest.role.Load() == restingLeader
+	if resting && e.heartbeats.answeredRecently(target, e.group, q.Term) {
+		*a = raft.AppendEntriesResponse{Term: q.Term, Success: true}
+		return nil
+	}
 	if e.heartbeats != nil && e.heartbeats.send(target, e.group, q, a, e.done) == nil {
+		if resting && a.Success {
+			e.heartbeats.repeat(target, e.group, q.Term, e.raft.Load())
+		}
 		return nil
 	}
 	return e.messenger.AppendEntries(id, target, q, a)

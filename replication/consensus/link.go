@@ -34,6 +34,7 @@ type link struct {
 	out    []byte      // of the last frame, for the next one; at first the version
 	forget func() bool // ends the wait for the end of the wire
 	closed atomic.Bool
+	kept   time.Time   // when the wire last took it back; guarded by the wire
 	late   atomic.Bool // closed because no answer came
 
 	asked    atomic.Uint64 // questions

@@ -5,7 +5,9 @@ import (
 	"errors"
 	"io"
 	"net"
+	"slices"
 	"sync"
+	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
@@ -13,7 +15,11 @@ import (
 	"graticule/replication"
 )
 
-const linksKept = 3 // idle links to each member
+const (
+	linksKept = 3 // idle links to each member
+	// linkUnused is how long an idle link is kept. Each costs a stream, of which a connection has a limited number.
+	linkUnused = 10 * time.Second
+)
 
 // wire is raft's transport between members (docs/format/raftwire.md). Addresses are
 // server ids.
@@ -145,7 +151,23 @@ func (w *wire) keep(l *link) {
 		l.close()
 		return
 	}
+	l.kept = time.Now()
 	w.idle[l.to] = append(w.idle[l.to], l)
+}
+
+// closeUnused closes the links that have been idle for linkUnused.
+func (w *wire) closeUnused() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for to, idle := range w.idle {
+		for len(idle) > 0 && time.Since(idle[0].kept) > linkUnused {
+			idle[0].close()
+			idle = slices.Delete(idle, 0, 1)
+		}
+		if w.idle[to] = idle; len(idle) == 0 {
+			delete(w.idle, to)
+		}
+	}
 }
 
 // Close ends all connections.

@@ -177,7 +177,7 @@ func (n *Set) openDatabase(ctx context.Context, def catalog.Database, role strin
 		return nil, errors.Join(err, store.Close())
 	}
 	if founds && def.Seeder == "" && !d.Group.HasState() {
-		if err := d.Group.Bootstrap(def.Founders); err != nil {
+		if err := d.Group.BootstrapLedBy(def.Founders, def.Founders[0]); err != nil {
 			return nil, errors.Join(err, d.Group.Close(), store.Close())
 		}
 	}

@@ -140,6 +140,10 @@ func (n *Set) placeLeaders(ctx context.Context) {
 				}
 				continue
 			}
+			if to := d.afterSeeding(ctx); to != "" && !n.Dynamic().LeadersStay {
+				n.handLeadership(ctx, d, to, "commits are cheaper there than where the seed was read")
+				continue
+			}
 			from := d.Writers.take()
 			if from == nil || n.Dynamic().LeadersStay {
 				continue
@@ -216,7 +220,9 @@ func (n *Set) RegionRTTs(ctx context.Context) map[[2]string]time.Duration {
 func (n *Set) waysHere() map[string]time.Duration {
 	t, out := n.Members.Topology(), map[string]time.Duration{}
 	for _, m := range t.Alive() {
-		if d, ok := t.RTT(n.ID, m.ID); ok {
+		if d, ok := n.Network.RTT(m.ID); ok { // the topology has it only after its next refresh
+			out[m.ID] = d
+		} else if d, ok := t.RTT(n.ID, m.ID); ok {
 			out[m.ID] = d
 		}
 	}

@@ -33,6 +33,7 @@ type Set struct {
 	rejoin         *rejoin.Check
 	reconciler     *reconciler
 	refills        refills
+	recentRTTs     recentRTTs
 	givenUp        sync.Map // ids of databases whose files here may be replaced when they cannot be opened
 
 	mu        sync.Mutex

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"graticule/catalog"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
 	"graticule/replication/consensus"
@@ -30,6 +31,8 @@ type Deps struct {
 	Peers  Peers
 	Config Config
 	MaxLag func() time.Duration
+	// FirstLeader chooses among the primaries of a new database.
+	FirstLeader func(*catalog.State, *catalog.Database) string
 }
 
 // Peers is the part of peer.RPC that this package calls.

@@ -22,7 +22,9 @@ func (n *Database) NewDatabase(s *catalog.State, name string, primaries, seconda
 	if d.Voters, d.Readers, err = s.Allocate(d, primaries, secondaries, n.Unavailable(s)...); err != nil {
 		return nil, err
 	}
-	d.Founders = d.Voters
+	first := n.FirstLeader(s, d)
+	others := slices.DeleteFunc(slices.Clone(d.Voters), func(id string) bool { return id == first })
+	d.Founders = append([]string{first}, others...)
 	return d, nil
 }
 
