@@ -34,6 +34,8 @@ type Door struct {
 	now    func() time.Time
 	traces *telemetry.Telemetry // may be nil
 
+	wantedCapture func() graphstore.CaptureSetting // may be nil
+
 	mu       sync.Mutex
 	term     uint64             // term the window belongs to
 	window   *graphstore.Window // write footprints of this term
@@ -42,6 +44,8 @@ type Door struct {
 
 	queue        queue
 	lastProposal chan struct{} // closed when the newest proposal has its outcome
+
+	proposedCapture uint64 // version of the newest proposed setting in which capture is on
 }
 
 // NewDoor makes the door of a database whose log is group and whose state is
@@ -63,6 +67,9 @@ type Applied struct {
 // tx.validate and raft.propose as parts; the log entry carries the latter.
 func (d *Door) Commit(ctx context.Context, c *graphstore.Commit) (Applied, error) {
 	if err := c.Decodable(); err != nil {
+		return Applied{}, err
+	}
+	if err := d.followCapture(ctx); err != nil {
 		return Applied{}, err
 	}
 	p, err := d.admit(ctx, c)
@@ -121,6 +128,9 @@ func (d *Door) checkLocked(ctx context.Context, c *graphstore.Commit) error {
 	}
 	if d.store.WouldForget(c.ID) { // its sender has not seen its own newer commits; a rerun gets a higher id
 		return graphstore.ErrBaseTooOld
+	}
+	if !c.Described() && d.capturesLocked() {
+		return ErrUndescribed
 	}
 	if err := d.group.RoomFor(c.PayloadSize(), c.Frees); err != nil {
 		return d.refusal(err)

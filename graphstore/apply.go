@@ -84,6 +84,10 @@ func (s *Store) apply(entries []replication.Entry) (_ []replication.Result, err 
 		if err := s.applyBatch(entries[from:to], results[from:to]); err != nil {
 			return results, err
 		}
+		if applied := s.Applied().Index; applied > before && applied < entries[to-1].Index { // see capturedMax
+			_ = s.keepUp() // the next Apply reports it; this one has results to return
+			continue
+		}
 		if mark >= 0 && s.Applied().Index > before {
 			s.pinState()
 		}
@@ -114,6 +118,9 @@ func (s *Store) applyAll(entries []replication.Entry, results []replication.Resu
 	for i, e := range entries {
 		if e.Index <= current.position.Index {
 			continue
+		}
+		if st.touched.capturedBytes > capturedMax {
+			break
 		}
 		st.position.Term, st.position.Index = e.Term, e.Index
 		st.touched.logged += len(e.Data)
@@ -168,7 +175,7 @@ func (s *Store) applyAll(entries []replication.Entry, results []replication.Resu
 				results[i].Value = AppliedInfo{Index: first, Duplicate: true}
 				continue
 			}
-			if err := st.replaySafely(c.Changeset); errors.Is(err, ErrDamaged) {
+			if err := st.replayCaptured(c.Changeset); errors.Is(err, ErrDamaged) {
 				return -1, err
 			} else if err != nil {
 				if cause := s.stopCause(&c, err); cause != nil {
@@ -179,6 +186,10 @@ func (s *Store) applyAll(entries []replication.Entry, results []replication.Resu
 			ids = append(ids, appliedID{c.ID, storedToken(c.Token), e.Index})
 			st.changed, st.commits = e.Index, st.commits+1
 			results[i].Value = AppliedInfo{Index: e.Index}
+		case replication.KindCapture:
+			if err := st.applyCapture(env.Payload); err != nil {
+				return -1, s.stoppedAt(e, err)
+			}
 		case replication.KindMark:
 		default:
 			return -1, s.stoppedAt(e, fmt.Errorf("unknown kind of entry %d: %w", env.Kind, replication.ErrNewer))

@@ -15,7 +15,10 @@ import (
 // tokens of each kind known at the base, then operations until the end. Token
 // ids at or above those numbers are the changeset's own: opToken introduces
 // them in order, and Apply maps them to the ids of the log's order.
-const changesetVersion = 2
+const (
+	changesetVersion = 3
+	describedVersion = 3 // of exactly the changesets with opDescribe
+)
 
 type opcode byte
 
@@ -34,6 +37,7 @@ const (
 	opCreateConstraint
 	opDropConstraint
 	opCreateDependent // since version 2
+	opDescribe        // since version 3
 )
 
 // opNames maps opcodes to the names docs/format/changeset.md uses.
@@ -41,7 +45,7 @@ var opNames = map[opcode]string{
 	opToken: "token", opCreateNode: "create-node", opCreateRel: "create-rel", opNodeProp: "node-prop", opRelProp: "rel-prop",
 	opAddLabel: "add-label", opRemoveLabel: "remove-label", opDeleteNode: "delete-node", opDeleteRel: "delete-rel",
 	opCreateIndex: "create-index", opDropIndex: "drop-index", opCreateConstraint: "create-constraint", opDropConstraint: "drop-constraint",
-	opCreateDependent: "create-dependent",
+	opCreateDependent: "create-dependent", opDescribe: "describe",
 }
 
 // CommitID names one commit of one server: Origin is the server's UUID, and
@@ -288,6 +292,10 @@ func (s *state) replay(changeset []byte) error {
 			}
 		case opDropConstraint:
 			s.dropConstraint(r.string())
+		case opDescribe:
+			if description := r.bytes(); s.touched != nil && s.touched.capturing != nil {
+				s.touched.capturing.description = slices.Clone(description)
+			}
 		default:
 			return ErrBadChangeset
 		}

@@ -66,7 +66,7 @@ func (s *Store) VitalTables() (names []string) {
 	var size uint64
 	for _, t := range tables {
 		first, last := t.Smallest.UserKey, t.Largest.UserKey
-		if !small && isRecordKey(first) && first[0] == last[0] || slices.Contains(names, tableName(t)) {
+		if !small && isRecordKey(first) && first[0] == last[0] || last[0] == prefixEvents || slices.Contains(names, tableName(t)) {
 			continue
 		}
 		if size += max(t.Size, vitalTableMin); size > vitalMax {

@@ -96,7 +96,7 @@ func checksum(ctx context.Context, records pebble.Reader) ([32]byte, error) {
 }
 
 func hashRecords(ctx context.Context, records pebble.Reader, counts func(prefix byte) bool) ([32]byte, error) {
-	it, err := records.NewIter(nil)
+	it, err := records.NewIter(&pebble.IterOptions{LowerBound: replicatedStart})
 	if err != nil {
 		return [32]byte{}, err
 	}

@@ -48,7 +48,7 @@ func (r *reader) skipOperation() {
 		r.uvarint()
 	case opCreateIndex:
 		r.knownIndex()
-	case opDropIndex, opDropConstraint:
+	case opDropIndex, opDropConstraint, opDescribe:
 		r.bytes()
 	case opCreateConstraint:
 		r.knownConstraint()

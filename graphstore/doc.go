@@ -16,11 +16,16 @@
 // Damage. Records and pages are two copies of the graph, and each repairs the other (damage.go): a damaged table is
 // written again from the pages while the store runs (repair.go), and damaged pages are rebuilt at the next Open.
 //
-// Goroutines: three that repair, sync and reclaim space (upkeep.go); one that saves and one that writes a manifest
+// Change data capture. A log entry sets the mode (capture.go). While it is on, Apply keeps the rows before and after
+// each commit, and the save turns them into events (change.go, changelog.go). Readers (changeread.go) have the save done
+// at once. Each replica expires events by itself (changeexpiry.go).
+//
+// Goroutines: four that repair, sync, reclaim space and expire events (upkeep.go); one that saves and one that writes a manifest
 // while there is need; and those that fill indexes (populate.go).
 //
 // Locks: damage.mending before Store.applyMu (Apply, Checkpoint, Restore) before pageFiles.writing before unsaved.saving
 // before unsaved.mu, and before the lock table's; the state pointer is atomic. Readers lock only on a cache miss.
+// changeLog.use comes before unsaved.saving.
 //
 // It must not import raft, transport, cypher or any floor above.
 package graphstore

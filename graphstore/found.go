@@ -11,8 +11,9 @@ import (
 )
 
 // Found makes the checkpoint in dir, of any database, the first state of a new one.
-// Everything stays but what speaks of the old log: its position, and which commits
-// stand in it. It first reads and decodes every record, so that damage is found before a replica depends on it.
+// Everything stays but what speaks of the old log: its position, which commits
+// stand in it, and their captured changes. It first reads and decodes every record, so that damage is found before a
+// replica depends on it.
 func Found(dir string, incarnation uint64) error {
 	return found(dir, func(st *state) (forget bool) {
 		st.position, st.mode = replication.Founding(incarnation), Mode{}
@@ -49,6 +50,9 @@ func (s *Store) found(renew func(*state) bool) error {
 	st, r := newState(), reader{b: meta}
 	if st.loadMeta(&r); r.err != nil {
 		return fmt.Errorf("read the first state: %w", r.err)
+	}
+	if err := s.dropCapture(); err != nil {
+		return fmt.Errorf("write the first state: %w", err)
 	}
 	b := s.db.NewBatch()
 	if renew(st) {

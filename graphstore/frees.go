@@ -27,7 +27,7 @@ func (c *Commit) Frees() bool {
 			if r.uvarint(); graph.Kind(r.byte()) != graph.KindNull {
 				return false
 			}
-		case opDropIndex, opDropConstraint:
+		case opDropIndex, opDropConstraint, opDescribe:
 			r.bytes()
 		default:
 			return false
@@ -40,7 +40,7 @@ func (c *Commit) Frees() bool {
 func EntryFrees(data []byte) bool {
 	env, err := replication.DecodeEnvelope(data)
 	if err != nil || env.Kind != replication.KindChangeset {
-		return false
+		return err == nil && env.Kind == replication.KindCapture // no commit may overtake it, and OFF frees the events
 	}
 	var c Commit
 	r := reader{b: env.Payload}

@@ -82,7 +82,7 @@ func (s *Store) loadMetadata() (*state, error) {
 	s.seen = newDedupe()
 	var defs *schema
 	// The bounds keep Pebble away from the tables of nodes and relationships, which may be damaged and can be repaired.
-	for _, keys := range [][2][]byte{{nil, {prefixNode}}, {{prefixNode + 1}, {prefixRel}}, {{prefixRel + 1}, nil}} {
+	for _, keys := range [][2][]byte{{eventKeys.End, {prefixNode}}, {{prefixNode + 1}, {prefixRel}}, {{prefixRel + 1}, nil}} {
 		it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: keys[0], UpperBound: keys[1]})
 		if err != nil {
 			return nil, err

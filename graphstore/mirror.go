@@ -109,6 +109,8 @@ func (p *SourcePosition) admit(e replication.Entry) (replication.Entry, error) {
 		return e, err
 	case env.Term != e.Term, env.Kind == replication.KindMirror: // a standby is archived only after its promotion
 		return replication.Entry{}, nil
+	case env.Kind == replication.KindCapture: // a standby has a mode of its own
+		return replication.Entry{}, nil
 	case env.Kind == replication.KindSeal:
 		r := reader{b: env.Payload}
 		p.Seal = max(p.Seal, r.uvarint())

@@ -64,6 +64,12 @@ func (s *Store) rewrite(ctx context.Context, span pebble.KeyRange, withoutApply 
 		metadata = st.metadataIn(span, &s.seen)
 	})
 	defer s.unsaved.saving.Unlock()
+	if err := s.giveUpEvents(span, st); err != nil {
+		return err
+	}
+	if kept := s.changes.retained.Load(); *kept != (retained{}) && within(span, []byte{prefixRetained}) {
+		metadata = append(metadata, pair{[]byte{prefixRetained}, kept.append(nil)})
+	}
 	if err := s.db.LogData(nil, pebble.Sync); err != nil { // the new tables are durable at once, so all else must be
 		return err
 	}
@@ -101,6 +107,9 @@ func (s *state) metadataIn(span pebble.KeyRange, seen *dedupe) (pairs []pair) {
 	add([]byte{prefixFormat}, []byte{s.format})
 	if s.position.Index > 0 {
 		add([]byte{prefixMeta}, s.appendMeta(nil))
+	}
+	if s.capture.Version > 0 {
+		add([]byte{prefixCapture}, s.capture.append(nil))
 	}
 	if s.schemaStored {
 		add([]byte{prefixSchema}, s.schema.append(nil))

@@ -61,7 +61,7 @@ func (s *Store) publish(st *state, seen []pair) {
 	if s.addBacklog(1 + len(t.nodes) + len(t.rels)); t.schema {
 		st.declareCollections()
 		if st.schemaStored = true; st.schema.typed() {
-			st.format = 2
+			st.format = max(st.format, 2)
 		}
 	}
 	u := &s.unsaved
@@ -69,7 +69,7 @@ func (s *Store) publish(st *state, seen []pair) {
 	u.touched.join(t)
 	u.seen = append(u.seen, seen...)
 	s.state.Store(st)
-	u.behind = u.behind || len(u.touched.nodes)+len(u.touched.rels) > unsavedMax
+	u.behind = u.behind || len(u.touched.nodes)+len(u.touched.rels) > unsavedMax || u.touched.capturedBytes > capturedMax
 	start, notBefore := !u.due, u.notBefore
 	u.due = true
 	u.mu.Unlock()

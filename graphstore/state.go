@@ -34,6 +34,7 @@ type state struct {
 	indexedKeys indexedKeys
 
 	nextNode, nextRel uint64 // first ids not leased yet
+	capture           Capture
 
 	mode Mode
 
@@ -72,6 +73,11 @@ type touched struct {
 	shrunk   [2]shrinkage // of nodes and of relationships
 	replaced replacedRows
 	logged   int // bytes of the log entries that made these changes
+
+	capture       bool            // its mode was set
+	capturing     *capturedCommit // that is being replayed
+	captured      []*capturedCommit
+	capturedBytes int // that those keep alive
 }
 
 // join adds what another one holds, which is not used afterwards.
@@ -81,6 +87,8 @@ func (t *touched) join(o *touched) {
 	}
 	t.nodes, t.rels, t.tokens = append(t.nodes, o.nodes...), append(t.rels, o.rels...), append(t.tokens, o.tokens...)
 	t.schema, t.logged = t.schema || o.schema, t.logged+o.logged
+	t.capture, t.captured = t.capture || o.capture, append(t.captured, o.captured...)
+	t.capturedBytes += o.capturedBytes
 	t.replaced.join(o.replaced)
 	t.shrunk[0].join(o.shrunk[0])
 	t.shrunk[1].join(o.shrunk[1])
@@ -238,6 +246,10 @@ func (s *state) storeNode(id graph.NodeID, before, after row, changed graph.KeyI
 		s.touched.nodes.add(id)
 		s.touched.shrunk[0].note(uint64(id), before, after)
 		s.touched.replaced.note(prefixNode, uint64(id), before)
+		if c := s.touched.capturing; c != nil {
+			c.nodes.add(id)
+			c.rowBytes += len(before) + len(after)
+		}
 	}
 	s.reindex(false, uint64(id), before, after, changed)
 }
@@ -275,6 +287,10 @@ func (s *state) storeRel(id graph.RelID, before, after row, changed graph.KeyID)
 		s.touched.rels.add(id)
 		s.touched.shrunk[1].note(uint64(id), before, after)
 		s.touched.replaced.note(prefixRel, uint64(id), before)
+		if c := s.touched.capturing; c != nil {
+			c.rels.add(id)
+			c.rowBytes += len(before) + len(after)
+		}
 	}
 	s.reindex(true, uint64(id), before, after, changed)
 }

@@ -33,6 +33,10 @@ const (
 	prefixSchema = 's' // the whole schema
 	prefixOrigin = 'o' // origin, sequence -> index
 	prefixClient = 't' // client token -> index
+
+	prefixCapture  = 'e' // the state of change data capture
+	prefixEvents   = 'C' // index, sequence number, part -> captured changes
+	prefixRetained = 'D' // which of them this replica holds
 )
 
 // Config says where a copy lives. FS nil means the disk.
@@ -58,6 +62,9 @@ type Config struct {
 
 	// Level returns the cluster's format level; nil means 1. From level 3 on, large records are saved in chunks.
 	Level func() replication.FormatLevel
+
+	// ChangeRetention returns the present limits of the change log; nil means none.
+	ChangeRetention func() ChangeRetention
 
 	// PageCache holds the graph and its indexes, and is shared between databases; nil means an own one of 256 MiB.
 	PageCache *PageCache
@@ -100,6 +107,7 @@ type Store struct {
 	usage     usage
 	damage    damage
 	upkeep    upkeep
+	changes   changeLog
 
 	landings landings
 	pins     sync.Map // *pin by log index
@@ -118,6 +126,7 @@ func Open(cfg Config) (*Store, error) {
 	s := &Store{cfg: cfg.withDefaults(), locks: lockTable{locks: map[uint64]*lock{}}, usage: usage{since: time.Now()}}
 	s.damage.found = make(chan struct{}, 1)
 	s.upkeep.unsynced, s.upkeep.garbage = make(chan struct{}, 1), make(chan struct{}, 1)
+	s.changes.grown = make(chan struct{}, 1)
 	if err := s.finishRestore(); err != nil {
 		return nil, err
 	}
@@ -139,6 +148,11 @@ func (s *Store) open() error {
 	if err == nil {
 		st, pages, err = s.load()
 	}
+	if err == nil {
+		if err = s.openChangeLog(st); err != nil {
+			pages.close()
+		}
+	}
 	if err != nil {
 		return errors.Join(fmt.Errorf("load store: %w", err), db.Close())
 	}
@@ -159,12 +173,14 @@ func (s *Store) open() error {
 	}
 	s.addBacklog(0)
 	s.startUpkeep()
+	s.changes.setOpen(true)
 	s.applied.Advance(st.position.Index)
 	return nil
 }
 
 // quiesce ends the background work, which may wait for applyMu.
 func (s *Store) quiesce() {
+	s.changes.setOpen(false)
 	s.applyMu.Lock()
 	s.stop()
 	s.applyMu.Unlock()
@@ -197,10 +213,10 @@ func (s *Store) options() *pebble.Options {
 	return o
 }
 
-// splitByKind gives nodes and relationships files of their own. New ids are the highest, so such a file overlaps no
+// splitByKind gives events, nodes and relationships files of their own. New ids are the highest, so such a file overlaps no
 // older one. With the position in it, every flush would overlap all records and have them rewritten.
 func splitByKind(start []byte) (_ pebble.SpanPolicy, end []byte, _ error) {
-	for _, bound := range []byte{prefixNode, prefixNode + 1, prefixRel, prefixRel + 1} {
+	for _, bound := range []byte{prefixEvents + 1, prefixNode, prefixNode + 1, prefixRel, prefixRel + 1} {
 		if len(start) == 0 || start[0] < bound {
 			return pebble.SpanPolicy{}, []byte{bound}, nil
 		}
@@ -259,8 +275,11 @@ func (s *Store) WaitApplied(ctx context.Context, index uint64) error {
 }
 
 // storeVersion is the version of keys and records (docs/format/store.md). A
-// store is of version 1 until it holds a graph type.
-const storeVersion = 2
+// store is of version 1 until it holds a graph type or a capture mode.
+const (
+	storeVersion        = 3
+	captureStoreVersion = 3
+)
 
 // checkFormat refuses a store of a newer version, and marks a new one.
 func (s *Store) checkFormat() error {
@@ -289,6 +308,9 @@ func (st *state) loadKey(key, value []byte, seen *dedupe, defs **schema) error {
 		st.format = r.byte()
 	case prefixMeta:
 		st.loadMeta(&r)
+	case prefixCapture:
+		st.capture = r.capture()
+	case prefixRetained: // openChangeLog reads it
 	case prefixToken:
 		id, _ := st.tokens[tokenKind(key[1])].ensure(string(value))
 		if id != binary.BigEndian.Uint32(key[2:]) {
@@ -398,7 +420,7 @@ func (s *Store) finishRestore() error {
 	return above.sync()
 }
 
-// Hash gives a digest of everything the copy holds, equal on two copies at the
+// Hash gives a digest of everything the copy holds except its change log, equal on two copies at the
 // same position.
 func (s *Store) Hash() ([32]byte, error) {
 	s.applyMu.Lock()
@@ -410,7 +432,7 @@ func (s *Store) Hash() ([32]byte, error) {
 		return [32]byte{}, err
 	}
 	h := sha256.New()
-	it, err := s.db.NewIter(nil)
+	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: replicatedStart})
 	if err != nil {
 		return [32]byte{}, fmt.Errorf("read store: %w", err)
 	}

@@ -68,6 +68,7 @@ func (s *Store) startUpkeep() {
 	on(s.damage.found, s.mendPaced)
 	on(s.upkeep.unsynced, s.syncWhenIdle)
 	on(s.upkeep.garbage, s.reclaim)
+	on(s.changes.grown, s.expireChanges)
 }
 
 func (s *Store) syncWhenIdle(ctx context.Context) {

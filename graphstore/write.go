@@ -24,28 +24,40 @@ const (
 var errBatchFull = errors.New("the records do not fit into a batch")
 
 // write saves the records in t as they are in st, atomically with the position.
-func (s *Store) write(st *state, t *touched, seen []pair) error {
+func (s *Store) write(st *state, t *touched, seen []pair) (err error) {
+	before := s.retainedBefore(st, t)
+	var kept retained
+	each := func(put putFunc) (err error) {
+		s.unsaved.large = 0
+		if kept, err = st.writeEvents(t.captured, before, put); err != nil {
+			return err
+		}
+		return st.eachChange(t, seen, s.recordWriter(func(key, value []byte) error {
+			s.unsaved.count(value)
+			return put(key, value)
+		}))
+	}
 	b := s.db.NewBatch()
-	s.unsaved.large = 0
-	err := st.eachChange(t, seen, s.recordWriter(func(key, value []byte) error {
-		switch s.unsaved.count(value); {
+	err = each(func(key, value []byte) error {
+		switch {
 		case b.Len()+len(value) > batchMax:
 			return errBatchFull
 		case value == nil:
 			return b.Delete(key, nil)
 		}
 		return b.Set(key, value, nil)
-	}))
+	})
 	if err == nil {
 		err = b.Commit(pebble.NoSync)
 	}
 	if err = errors.Join(err, b.Close()); errors.Is(err, errBatchFull) {
-		return s.ingest(st, t, seen)
+		err = s.ingest(each)
 	}
+	s.savedEvents(st, t, kept, err)
 	return err
 }
 
-func (s *Store) ingest(st *state, t *touched, seen []pair) error {
+func (s *Store) ingest(each func(putFunc) error) error {
 	// The file is durable at once, so everything before it has to be.
 	if err := s.db.LogData(nil, pebble.Sync); err != nil {
 		return err
@@ -55,13 +67,12 @@ func (s *Store) ingest(st *state, t *touched, seen []pair) error {
 	if err != nil {
 		return err
 	}
-	s.unsaved.large = 0
-	err = st.eachChange(t, seen, s.recordWriter(func(key, value []byte) error {
-		if s.unsaved.count(value); value == nil {
+	err = each(func(key, value []byte) error {
+		if value == nil {
 			return w.Delete(key)
 		}
 		return w.Set(key, value)
-	}))
+	})
 	if err = errors.Join(err, w.Close()); err == nil {
 		err = s.db.Ingest(context.Background(), []string{dir.path(ingestName)})
 	}
@@ -116,8 +127,11 @@ func (s *state) changedMetadata(t *touched, seen []pair) []pair {
 		key := binary.BigEndian.AppendUint32([]byte{prefixToken, byte(t.kind)}, t.id)
 		pairs = append(pairs, pair{key, []byte(s.tokens[t.kind].name(t.id))})
 	}
-	if t.schema && s.schema.typed() {
-		pairs = append(pairs, pair{[]byte{prefixFormat}, []byte{2}})
+	if t.schema && s.schema.typed() || t.capture {
+		pairs = append(pairs, pair{[]byte{prefixFormat}, []byte{max(s.format, 2)}})
+	}
+	if t.capture || len(t.captured) > 0 {
+		pairs = append(pairs, pair{[]byte{prefixCapture}, s.capture.append(nil)})
 	}
 	if t.schema {
 		pairs = append(pairs, pair{[]byte{prefixSchema}, s.schema.append(nil)})

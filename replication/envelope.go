@@ -17,8 +17,9 @@ const (
 	KindMark      EntryKind = 4 // nothing but the leader's time: a time mark, or a barrier
 
 	// From Level3 on.
-	KindSeal   EntryKind = 8 // closes the log to commits, or opens it again
-	KindMirror EntryKind = 9 // an entry of the log that a standby follows, or its promotion
+	KindCapture EntryKind = 5 // the mode of change data capture from here on
+	KindSeal    EntryKind = 8 // closes the log to commits, or opens it again
+	KindMirror  EntryKind = 9 // an entry of the log that a standby follows, or its promotion
 )
 
 // Envelope is what the leader proposes: a payload, the term in which the leader
