@@ -16,6 +16,7 @@ import (
 	"graticule/cypher/bind"
 	"graticule/cypher/exec"
 	"graticule/cypher/fn"
+	"graticule/cypher/fragment"
 	"graticule/cypher/parser"
 	"graticule/graph"
 	"graticule/status"
@@ -29,10 +30,16 @@ const planCacheMax = 1000
 type Engine struct {
 	lib   exec.Library
 	mu    sync.Mutex
-	plans map[string]*Prepared
+	plans map[planKey]*Prepared
 	found [2]uint64 // how many plans were not in the cache, and how many were
 
 	Log *slog.Logger // of faults; nil logs nothing
+}
+
+type planKey struct {
+	text      string
+	cypher25  bool
+	composite string
 }
 
 // Stepwise makes the engine carry out clause by clause from now on, for tests.
@@ -41,7 +48,7 @@ func (e *Engine) Stepwise() { e.lib.Stepwise = true }
 // New makes an engine with the built-in functions and procedures, and more of
 // the latter by lower-case name.
 func New(more exec.Procedures) *Engine {
-	e := &Engine{lib: exec.Library{Functions: fn.Builtins(), Procedures: builtinProcedures()}, plans: map[string]*Prepared{}}
+	e := &Engine{lib: exec.Library{Functions: fn.Builtins(), Procedures: builtinProcedures()}, plans: map[planKey]*Prepared{}}
 	for _, f := range apoc.Functions() {
 		e.lib.Functions[lowerASCII(f.Name)] = f
 	}
@@ -139,6 +146,10 @@ type Prepared struct {
 	bound  *bind.Bound // of a query
 	uses   []string    // graphs that USE names
 
+	composite string              // the name of the database, if it is a composite one
+	cut       *fragment.Statement // nil unless it is
+	selector  *exec.GraphSelector // of cut.Whole
+
 	checked checkedKinds
 }
 
@@ -164,12 +175,13 @@ func (e *Engine) faulted(err *error) {
 }
 
 // Prepare parses and compiles text, or finds it in the cache.
-func (e *Engine) Prepare(text string, version int) (_ *Prepared, err error) {
+func (e *Engine) Prepare(text string, version int) (*Prepared, error) {
+	return e.prepare(text, version, "")
+}
+
+func (e *Engine) prepare(text string, version int, composite string) (_ *Prepared, err error) {
 	defer e.faulted(&err)
-	key := text
-	if version == 25 {
-		key = "25\x00" + text
-	}
+	key := planKey{text, version == 25, composite}
 	e.mu.Lock()
 	p := e.plans[key]
 	if p != nil {
@@ -185,8 +197,10 @@ func (e *Engine) Prepare(text string, version int) (_ *Prepared, err error) {
 	if err != nil {
 		return nil, err
 	}
-	p = &Prepared{engine: e, stmt: stmt}
+	p = &Prepared{engine: e, stmt: stmt, composite: composite}
 	switch {
+	case composite != "":
+		err = p.compileComposite()
 	case stmt.Query != nil:
 		rules, lib := e.composed(stmt)
 		p.bound, err = bind.Bind(stmt, rules)
@@ -194,25 +208,22 @@ func (e *Engine) Prepare(text string, version int) (_ *Prepared, err error) {
 			p.uses = p.bound.Uses
 			p.plan, err = exec.Compile(stmt, lib)
 		}
-		if err != nil {
-			return nil, status.InVersion(stmt.Version, err)
-		}
-		switch {
-		case p.plan.Writes && len(p.plan.Columns) > 0:
-			p.kind = ReadWrite
-		case p.plan.Writes:
-			p.kind = WriteOnly
-		default:
-			p.kind = ReadOnly
-		}
 	default:
 		if p.uses, err = commandUses(stmt); err == nil {
 			err = checkSchema(stmt.Command, text, stmt.Version)
 		}
-		if err != nil {
-			return nil, status.InVersion(stmt.Version, err)
-		}
+	}
+	switch {
+	case err != nil:
+		return nil, status.InVersion(stmt.Version, err)
+	case p.plan == nil:
 		p.kind = commandKind(stmt.Command)
+	case p.plan.Writes && len(p.plan.Columns) > 0:
+		p.kind = ReadWrite
+	case p.plan.Writes:
+		p.kind = WriteOnly
+	default:
+		p.kind = ReadOnly
 	}
 	if len(text) > parser.TextMax { // the cache is bounded by count alone
 		return p, nil
@@ -220,7 +231,7 @@ func (e *Engine) Prepare(text string, version int) (_ *Prepared, err error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if len(e.plans) >= planCacheMax {
-		e.plans = map[string]*Prepared{}
+		e.plans = map[planKey]*Prepared{}
 	}
 	e.plans[key] = p
 	return p, nil
@@ -238,7 +249,7 @@ func (e *Engine) Clear() int {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	n := len(e.plans)
-	e.plans = map[string]*Prepared{}
+	e.plans = map[planKey]*Prepared{}
 	return n
 }
 
@@ -445,7 +456,7 @@ func (p *Prepared) execute(ctx context.Context, env Env) (*Cursor, error) {
 func (p *Prepared) checkUse(database string, named func(string) bool) error {
 	for _, name := range p.uses {
 		switch {
-		case database == "" || strings.EqualFold(name, database) || named != nil && named(name):
+		case database == "" || p.cut != nil || strings.EqualFold(name, database) || named != nil && named(name):
 		case strings.EqualFold(name, "system"):
 			return p.notOnSystem()
 		default:

@@ -48,7 +48,7 @@ func (p *Prepared) checkParameters(params *graph.Map) error {
 	if err != nil {
 		return err
 	}
-	rules, _ := p.engine.composed(stmt)
+	rules, _ := p.library(stmt)
 	rules.Parameters = params
 	_, err = bind.Bind(stmt, rules)
 	err = status.InVersion(stmt.Version, err)

@@ -8,6 +8,8 @@ type Node struct {
 	Properties *Map
 	Deleted    bool // deleted earlier in the same transaction
 	Opaque     bool // see Value.IsOpaque
+
+	Database string // see Value.DatabaseOr
 }
 
 // Relationship is a relationship as a client sees it.
@@ -20,6 +22,8 @@ type Relationship struct {
 	Opaque     bool // see Value.IsOpaque
 
 	VirtualStart, VirtualEnd *Node // the content of ends that are virtual nodes; otherwise nil
+
+	Database string // see Value.DatabaseOr
 }
 
 // Path is an alternating sequence of nodes and relationships:

@@ -6,9 +6,10 @@ import "strconv"
 // negative. Ids up to standInBase belong to stand-ins, which show a stored node with other content.
 const standInBase = -1 << 50
 
-// IsVirtual tells whether v is a node or relationship that is not in the database.
+// IsVirtual tells whether v is a node or relationship that is not in the database. On a composite database, that is
+// also each one that a constituent has returned.
 func (v Value) IsVirtual() bool {
-	return (v.kind == KindNode || v.kind == KindRel) && int64(v.n) < 0 && v.p != nil
+	return (v.kind == KindNode || v.kind == KindRel) && v.n > storedIDMask && v.p != nil
 }
 
 // IsOpaque tells whether v is a virtual entity whose properties reach the client but read as null in a statement. Those
@@ -28,6 +29,8 @@ func ElementID(prefix, database string, id uint64) string {
 		id = uint64(standInBase - signed)
 	case signed < 0:
 		return strconv.FormatInt(signed, 10)
+	default:
+		id &= storedIDMask
 	}
 	return prefix + ":" + database + ":" + strconv.FormatUint(id, 10)
 }
@@ -35,6 +38,10 @@ func ElementID(prefix, database string, id uint64) string {
 // Endpoints returns the start and end node: virtual ones with their content, stored ones by reference.
 func (r *Relationship) Endpoints() (start, end Value) {
 	start, end = NodeRef(r.Start), NodeRef(r.End)
+	if r.Database != "" {
+		start = NodeOf(&Node{ID: r.Start, Properties: &Map{}, Database: r.Database})
+		end = NodeOf(&Node{ID: r.End, Properties: &Map{}, Database: r.Database})
+	}
 	if r.VirtualStart != nil {
 		start = NodeOf(r.VirtualStart)
 	}

@@ -114,9 +114,9 @@ func (e *classicEncoder) meta(dst []byte, v graph.Value) []byte {
 		dst = append(dst, '[')
 		return append(each(walk(v.AsPath())), ']')
 	case graph.KindNode:
-		return fmt.Appendf(dst, `{"id":%d,"elementId":%q,"type":"node","deleted":%t}`, v.NodeID(), e.elementID("4", uint64(v.NodeID())), nodeOf(v).Deleted)
+		return fmt.Appendf(dst, `{"id":%d,"elementId":%q,"type":"node","deleted":%t}`, v.NodeID(), e.elementID(v, "4", uint64(v.NodeID())), nodeOf(v).Deleted)
 	case graph.KindRel:
-		return fmt.Appendf(dst, `{"id":%d,"elementId":%q,"type":"relationship","deleted":%t}`, v.RelID(), e.elementID("5", uint64(v.RelID())), relOf(v).Deleted)
+		return fmt.Appendf(dst, `{"id":%d,"elementId":%q,"type":"relationship","deleted":%t}`, v.RelID(), e.elementID(v, "5", uint64(v.RelID())), relOf(v).Deleted)
 	}
 	if name := metaNames[v.Kind()]; name != "" {
 		return fmt.Appendf(dst, `{"type":%q}`, name)
@@ -146,20 +146,31 @@ func entities(v graph.Value, f func(graph.Value)) {
 	}
 }
 
+const endsOnComposite = "CYPHER 5 UNWIND $ids AS id " +
+	"CALL (id) { USE graph.byElementId(id) MATCH (n) WHERE elementId(n) = id RETURN n } RETURN n"
+
 // ends reads the nodes at the ends of relationships: a row need not hold them.
 func (e *classicEncoder) ends(ctx context.Context, rows [][]graph.Value, run runner) error {
 	e.nodes = map[graph.NodeID]graph.Value{}
 	var ids []graph.Value
+	query := "CYPHER 5 MATCH (n) WHERE id(n) IN $ids RETURN n"
 	for _, row := range rows {
 		entities(graph.List(row), func(v graph.Value) {
 			if v.Kind() != graph.KindRel {
 				return
 			}
 			for _, n := range []graph.NodeID{relOf(v).Start, relOf(v).End} {
-				if _, known := e.nodes[n]; !known {
-					e.nodes[n] = graph.NodeRef(n)
-					ids = append(ids, graph.Int(int64(n)))
+				if _, known := e.nodes[n]; known {
+					continue
 				}
+				id := graph.Int(int64(n))
+				if e.nodes[n] = graph.NodeRef(n); relOf(v).Database != "" && int64(n) >= 0 {
+					query, id = endsOnComposite, graph.String(e.elementID(v, "4", uint64(n)))
+					e.nodes[n] = graph.NodeOf(&graph.Node{ID: n, Database: relOf(v).Database})
+				} else if relOf(v).Database != "" { // virtual
+					continue
+				}
+				ids = append(ids, id)
 			}
 		})
 	}
@@ -168,7 +179,7 @@ func (e *classicEncoder) ends(ctx context.Context, rows [][]graph.Value, run run
 	}
 	params := &graph.Map{}
 	params.Put("ids", graph.List(ids))
-	found, err := run(ctx, "CYPHER 5 MATCH (n) WHERE id(n) IN $ids RETURN n", params)
+	found, err := run(ctx, query, params)
 	if err != nil {
 		return err
 	}
@@ -186,7 +197,7 @@ func (e *classicEncoder) graph(dst []byte, row []graph.Value) []byte {
 	var nodes, rels []string
 	seen := map[string]bool{}
 	node := func(v graph.Value) {
-		n, id := nodeOf(v), e.elementID("4", uint64(v.NodeID()))
+		n, id := nodeOf(v), e.elementID(v, "4", uint64(v.NodeID()))
 		if seen[id] {
 			return
 		}
@@ -199,13 +210,13 @@ func (e *classicEncoder) graph(dst []byte, row []graph.Value) []byte {
 			node(v)
 			return
 		}
-		r, id := relOf(v), e.elementID("5", uint64(v.RelID()))
+		r, id := relOf(v), e.elementID(v, "5", uint64(v.RelID()))
 		if seen[id] {
 			return
 		}
 		seen[id] = true
 		rels = append(rels, fmt.Sprintf(`{"id":"%d","elementId":%q,"type":%s,"startNode":"%d","startNodeElementId":%q,"endNode":"%d","endNodeElementId":%q,"properties":%s}`,
-			r.ID, id, quoted(nil, r.Type), r.Start, e.elementID("4", uint64(r.Start)), r.End, e.elementID("4", uint64(r.End)), e.properties(nil, r.Properties)))
+			r.ID, id, quoted(nil, r.Type), r.Start, e.elementID(v, "4", uint64(r.Start)), r.End, e.elementID(v, "4", uint64(r.End)), e.properties(nil, r.Properties)))
 		node(e.nodes[r.Start])
 		node(e.nodes[r.End])
 	})

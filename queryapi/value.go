@@ -77,15 +77,15 @@ func (e *encoder) plain(dst []byte, v graph.Value) []byte {
 		return e.mapping(dst, v.AsMap())
 	case graph.KindNode:
 		n := nodeOf(v)
-		dst = quoted(e.key(dst, '{', "elementId"), e.elementID("4", uint64(n.ID)))
+		dst = quoted(e.key(dst, '{', "elementId"), e.elementID(v, "4", uint64(n.ID)))
 		labels, _ := json.Marshal(append([]string{}, n.Labels...))
 		dst = append(e.key(dst, ',', "labels"), labels...)
 		return append(e.mapping(e.key(dst, ',', "properties"), n.Properties), '}')
 	case graph.KindRel:
 		r := relOf(v)
-		dst = quoted(e.key(dst, '{', "elementId"), e.elementID("5", uint64(r.ID)))
-		dst = quoted(e.key(dst, ',', "startNodeElementId"), e.elementID("4", uint64(r.Start)))
-		dst = quoted(e.key(dst, ',', "endNodeElementId"), e.elementID("4", uint64(r.End)))
+		dst = quoted(e.key(dst, '{', "elementId"), e.elementID(v, "5", uint64(r.ID)))
+		dst = quoted(e.key(dst, ',', "startNodeElementId"), e.elementID(v, "4", uint64(r.Start)))
+		dst = quoted(e.key(dst, ',', "endNodeElementId"), e.elementID(v, "4", uint64(r.End)))
 		dst = quoted(e.key(dst, ',', "type"), r.Type)
 		return append(e.mapping(e.key(dst, ',', "properties"), r.Properties), '}')
 	case graph.KindPath:
@@ -170,8 +170,8 @@ func object(dst []byte, m *graph.Map, value func(dst []byte, v graph.Value) []by
 	return append(dst, '}')
 }
 
-func (e *encoder) elementID(prefix string, id uint64) string {
-	return graph.ElementID(prefix, e.ids.Database, id)
+func (e *encoder) elementID(of graph.Value, prefix string, id uint64) string {
+	return graph.ElementID(prefix, of.DatabaseOr(e.ids.Database), id)
 }
 
 func quoted(dst []byte, s string) []byte {

@@ -22,7 +22,7 @@ var ErrBadBookmark = errors.New("the text is not a bookmark")
 type Bookmarks map[string]replication.Position // by database id
 
 // bookmarksMax bounds the databases of one bookmark.
-const bookmarksMax = 256
+const bookmarksMax = 4096
 
 const bookmarkVersion = 2
 

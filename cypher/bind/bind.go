@@ -24,6 +24,8 @@ type Config struct {
 	// Parameters are values whose kinds are those of the parameters; one that is
 	// missing or null may be anything.
 	Parameters *graph.Map
+	// Composite leaves the arguments of USE to the caller, as the statement is on a composite database.
+	Composite bool
 }
 
 // Function is what the binder checks of a function: how many arguments it

@@ -85,7 +85,7 @@ func (b *binder) checkUse(clauses []ast.Clause) {
 		if _, use := cl.(*ast.Use); !use || i == 0 {
 			continue
 		}
-		if w, ok := clauses[0].(*ast.With); ok && i == 1 && b.inCall > 0 && !w.Star {
+		if w, ok := clauses[0].(*ast.With); ok && i == 1 && b.inCall > 0 && (!w.Star || b.cfg.Composite) {
 			continue
 		}
 		b.fail(cl, "InvalidClauseComposition", "USE clause must be either the first clause in a (sub-)query or preceded by an importing WITH clause in a sub-query.")

@@ -172,6 +172,7 @@ func (b *binder) arity(e *ast.Call, name string) bool {
 		if b.secondLook() {
 			return false
 		}
+		b.checkGraphFunction(e, name)
 		if name == "distance" && b.version < 25 {
 			b.fail(e, "UnknownFunction", "'distance' has been replaced by 'point.distance'")
 		}

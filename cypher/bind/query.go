@@ -46,6 +46,9 @@ func (b *binder) query(q *ast.Query, s *scope, importing bool) *scope {
 
 // use takes note of the graph that USE names.
 func (b *binder) use(cl *ast.Use) {
+	if b.cfg.Composite {
+		return
+	}
 	v, named := cl.Graph.(*ast.Variable)
 	if !named {
 		text := strings.ReplaceAll(cl.Graph.At().Text(b.source), "'", "\"")

@@ -98,6 +98,7 @@ type operator struct {
 	pattern *pattern // of a MATCH
 	proj    *projection
 	sub     *queryPlan // of a subquery
+	remote  *remote    // of a fragment
 	renews  bool       // what follows sees another graph; build is nil
 	tail    bool       // with renews: what follows can be retried
 }

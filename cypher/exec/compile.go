@@ -8,6 +8,7 @@ import (
 
 	"graticule/cypher/ast"
 	"graticule/cypher/fn"
+	"graticule/cypher/fragment"
 	"graticule/graph"
 	"graticule/status"
 )
@@ -28,7 +29,8 @@ type Plan struct {
 	Calls   []Call   // of procedures, and of functions that may read the whole graph
 	prepare func(text string) (*Plan, error)
 
-	userFunctions []string // that it calls
+	userFunctions []string  // that it calls
+	independent   []*remote // fragments that start with it
 }
 
 // Library is what queries may call.
@@ -42,7 +44,10 @@ type Library struct {
 }
 
 // Compile compiles the query of a statement. Errors are *status.Error.
-func Compile(s *ast.Statement, lib Library) (p *Plan, err error) {
+func Compile(s *ast.Statement, lib Library) (p *Plan, err error) { return CompileOuter(s, nil, lib) }
+
+// CompileOuter is Compile for a statement on a composite database, whose fragments are in cut.
+func CompileOuter(s *ast.Statement, cut *fragment.Statement, lib Library) (p *Plan, err error) {
 	defer func() {
 		if x := recover(); x != nil {
 			f, ok := x.(failure)
@@ -53,13 +58,16 @@ func Compile(s *ast.Statement, lib Library) (p *Plan, err error) {
 		}
 	}()
 	c := &compiler{source: s.Source, version: s.Version, functions: lib.Functions, procs: lib.Procedures, prepare: lib.Prepare, stepwise: lib.Stepwise, scope: newScope(), params: map[string]bool{}}
+	if cut != nil {
+		c.cutting = &cutting{Statement: cut, callers: map[*ast.SingleQuery]*scope{}}
+	}
 	c.writes = c.isUpdating(s.Query)
 	if s.Query != nil && len(s.Query.Parts) == 1 {
 		c.outermost = s.Query.Parts[0]
 	}
 	q := c.query(s.Query)
 	p = &Plan{version: s.Version, Batches: c.batches || c.alone, Alone: c.alone, serial: c.serial || c.writes || c.alone, query: q, width: c.width + 1, Columns: q.columns, Reads: c.reads, Writes: c.writes, Manages: c.manages, prepare: c.prepare}
-	p.Calls = c.calls
+	p.Calls, p.independent = c.calls, c.independent()
 	for name := range c.params {
 		p.Params = append(p.Params, name)
 	}
@@ -151,7 +159,13 @@ func (p *Plan) Start(ctx context.Context, env Environment) (*Result, error) {
 func (res *Result) carryOut(push func(*resultRows) error) error {
 	r, slots := res.run, res.plan.query.resultSlots()
 	batch, size, bytes := res.rows, 1, int64(0) // the first row is not kept waiting
-	err := res.plan.query.run(r, make(frame, res.plan.width), func(f frame) error {
+	first := make(frame, res.plan.width)
+	if len(res.plan.independent) > 0 {
+		ahead := r.startAhead(res.plan.independent, []frame{first})
+		defer ahead.close()
+		ahead.at(0)
+	}
+	err := res.plan.query.run(r, first, func(f frame) error {
 		for _, s := range slots {
 			v, err := r.hydrate(f[s])
 			if err != nil {

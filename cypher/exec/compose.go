@@ -14,7 +14,7 @@ func (c *compiler) query(q *ast.Query) *queryPlan {
 	asSet := q.Next == nil && (c.asSet || len(q.Distinct) > 0 && q.Distinct[0])
 	for i, part := range q.Parts {
 		c.scope, c.fed, c.asSet = outer.clone(), fed, asSet && part.Braced == nil && part.Conditional == nil
-		ch := c.single(part)
+		ch := c.part(part)
 		if i > 0 {
 			first := plan.chains[0]
 			if len(first.columns) != len(ch.columns) || !sameNames(first.columns, ch.columns) {
@@ -161,6 +161,9 @@ type queryPlan struct {
 
 	batches     bool // what stands before NEXT has IN TRANSACTIONS
 	nextUpdates bool
+
+	ahead  []*remote // of a subquery: fragments that can start for many rows at once
+	writer *remote   // of a subquery: the first fragment that writes to a graph which the incoming row decides
 }
 
 // resultSlots gives the slots where the columns of the whole query stand.

@@ -42,5 +42,6 @@
 //	Memory, spilling   memory.go keep.go overflow.go kept.go putoff.go
 //	Concurrency        parallel.go giveway.go groupmerge.go coroutine.go
 //	Procedures         procedure.go declare.go nested.go
+//	Composites         constituents.go remote.go lookahead.go
 //	Files and URLs     csv.go csvreader.go csvdoubts.go fetch.go exportfile.go
 package exec

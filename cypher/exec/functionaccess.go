@@ -24,7 +24,7 @@ func (c *compiler) function(name string) *fn.Function {
 	if isVolatile(name) {
 		c.volatile++
 	}
-	if f != nil && builtinFunctions()[name] == nil && !slices.Contains(c.userFunctions, f.Name) {
+	if f != nil && builtinFunctions()[name] == nil && !strings.HasPrefix(name, "graph.") && !slices.Contains(c.userFunctions, f.Name) {
 		c.userFunctions = append(c.userFunctions, f.Name)
 	}
 	return f

@@ -77,7 +77,7 @@ func (s *watchSink) done() error { return s.next.done() }
 // Explain gives the plan for the graph of env without running it.
 func (p *Plan) Explain(ctx context.Context, env Environment) *Operator {
 	r := newRun(ctx, &env)
-	r.writes = p.Writes
+	r.writes, r.width = p.Writes, p.width
 	return p.operators(r)
 }
 
@@ -164,6 +164,8 @@ func (ch *chain) operators(r *run) *Operator {
 				}
 				on(name, details, estimated, p)
 			}, &at)
+		case st.remote != nil:
+			on(st.name, st.remote.describe(r), at.Estimated, p)
 		case st.sub != nil:
 			o := &Operator{Name: st.name, Order: order, Estimated: at.Estimated, Rows: p.rows, Children: []*Operator{at, st.sub.operators(r)}}
 			at, leaf = o, false

@@ -118,6 +118,7 @@ type run struct {
 	committed int      // transactions of CALL … IN TRANSACTIONS
 	waiting   *renewed // keeps rows until they are committed
 
+	ahead      map[*remote]*invocation // what the next run of a fragment takes
 	standing   map[*chain]*standing
 	schema     []graph.Index
 	free       []*expander

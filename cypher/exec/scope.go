@@ -111,7 +111,8 @@ type compiler struct {
 	clauseOf map[*ast.PathPattern]int // numbers the clauses of joined ones; the first has 0
 	labels   map[int][]string         // that earlier patterns asked of the nodes in slots
 
-	batchClauses int // IN TRANSACTIONS compiled so far
+	batchClauses int      // IN TRANSACTIONS compiled so far
+	cutting      *cutting // nil unless in the outer scope of a composite database
 }
 
 type failure struct{ err *status.Error }

@@ -40,7 +40,7 @@ func (c *compiler) callSubquery(cl *ast.CallSubquery) (*queryPlan, stage) {
 		inner.enclose()
 	}
 	c.scope = inner
-	plan := c.query(cl.Query)
+	plan := c.subquery(cl, outer)
 	c.scope = outer
 	results := make([]int, len(plan.columns))
 	for i, name := range plan.columns {
@@ -53,7 +53,7 @@ func (c *compiler) callSubquery(cl *ast.CallSubquery) (*queryPlan, stage) {
 		return plan, c.inTransactions(cl.Transactions, plan, results)
 	}
 	optional := cl.Optional
-	return plan, flat(func(r *run, f frame, emit func() error) error {
+	return plan, plan.batching(flat(func(r *run, f frame, emit func() error) error {
 		if !plan.returns {
 			if err := plan.run(r, f, func(frame) error { return nil }); err != nil {
 				return err
@@ -75,7 +75,7 @@ func (c *compiler) callSubquery(cl *ast.CallSubquery) (*queryPlan, stage) {
 			f[s] = graph.Null
 		}
 		return emit()
-	})
+	}))
 }
 
 func (c *compiler) subqueryExpr(e *ast.Subquery) eval {

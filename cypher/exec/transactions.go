@@ -178,7 +178,8 @@ type batchSink struct {
 	running    []chan *batch // oldest first
 	broken     bool          // ON ERROR BREAK has seen an error
 	retry      bool
-	retryFor   eval // seconds; nil: the default
+	retryFor   eval   // seconds; nil: the default
+	graph      string // the constituent that rows write to
 }
 
 // batch is what became of some rows. Until it is received it belongs to the
@@ -201,6 +202,9 @@ func (s *batchSink) push(f frame) error {
 	}
 	if n == 0 {
 		return status.New(status.ArgumentError, "50N42", "Invalid input. '0' is not a valid value. Must be a positive integer.")
+	}
+	if err := s.endAtGraphChange(f); err != nil {
+		return err
 	}
 	size := frameSize(f, nil)
 	if err := s.r.grow(size); err != nil {
@@ -416,10 +420,16 @@ func (s *batchSink) solve(tx InnerTransaction, b *batch) error {
 	env := *s.r.env
 	env.Account = &Account{Pool: s.r.account.Pool, Limit: s.r.account.Limit} // ends with the inner transaction
 	defer env.Account.Close()
+	if composite, ok := tx.(InnerComposite); ok {
+		env.Host = composite.Host()
+	}
 	inner := newRun(s.r.ctx, &env)
 	defer inner.closeFiles()
 	inner.graph, inner.width, inner.writes, inner.context.Version = tx.Graph(), s.r.width, true, s.r.context.Version
-	for _, f := range b.rows {
+	ahead := inner.startAhead(s.plan.ahead, b.rows)
+	defer ahead.close()
+	for i, f := range b.rows {
+		ahead.at(i)
 		if !s.plan.returns {
 			if err := s.plan.run(inner, slices.Clone(f), func(frame) error { return nil }); err != nil {
 				return err

@@ -33,6 +33,7 @@ func (c *Context) rel(v graph.Value) (*graph.Relationship, error) {
 
 // ElementID makes the element id text of a node or relationship.
 func ElementID(database string, v graph.Value) string {
+	database = v.DatabaseOr(database)
 	if v.Kind() == graph.KindRel {
 		return graph.ElementID("5", database, uint64(v.RelID()))
 	}

@@ -202,9 +202,9 @@ func (o *Options) dateTime(dst []byte, v graph.Value) []byte {
 	return AppendInt(AppendInt(AppendInt(AppendStruct(dst, offsetTag, 3), seconds), int64(v.NanosOfSecond())), int64(z.Offset))
 }
 
-func (o *Options) elementID(dst []byte, prefix string, id uint64) []byte {
-	if int64(id) < 0 { // virtual
-		return AppendString(dst, graph.ElementID(prefix, o.Database, id))
+func (o *Options) elementID(dst []byte, prefix string, id uint64, of graph.Value) []byte {
+	if int64(id) < 0 || of.IsVirtual() {
+		return AppendString(dst, graph.ElementID(prefix, of.DatabaseOr(o.Database), id))
 	}
 	n := len(prefix) + 1 + len(o.Database) + 1
 	var digits [20]byte
@@ -230,7 +230,7 @@ func (o *Options) node(dst []byte, v graph.Value) []byte {
 	}
 	dst = o.AppendMap(dst, n.Properties)
 	if o.ElementIDs {
-		dst = o.elementID(dst, "4", uint64(n.ID))
+		dst = o.elementID(dst, "4", uint64(n.ID), v)
 	}
 	return dst
 }
@@ -248,8 +248,8 @@ func (o *Options) rel(dst []byte, v graph.Value) []byte {
 	dst = AppendString(AppendInt(AppendInt(dst, int64(r.Start)), int64(r.End)), r.Type)
 	dst = o.AppendMap(dst, r.Properties)
 	if o.ElementIDs {
-		dst = o.elementID(dst, "5", uint64(r.ID))
-		dst = o.elementID(o.elementID(dst, "4", uint64(r.Start)), "4", uint64(r.End))
+		dst = o.elementID(dst, "5", uint64(r.ID), v)
+		dst = o.elementID(o.elementID(dst, "4", uint64(r.Start), v), "4", uint64(r.End), v)
 	}
 	return dst
 }
@@ -285,7 +285,7 @@ func (o *Options) path(dst []byte, p *graph.Path) []byte {
 		dst = AppendString(AppendInt(AppendStruct(dst, tagUnbound, fields), int64(r.ID)), r.Type)
 		dst = o.AppendMap(dst, r.Properties)
 		if o.ElementIDs {
-			dst = o.elementID(dst, "5", uint64(r.ID))
+			dst = o.elementID(dst, "5", uint64(r.ID), v)
 		}
 	}
 	dst = AppendListHeader(dst, 2*len(p.Rels))

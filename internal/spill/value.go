@@ -62,13 +62,14 @@ func appendValue(dst []byte, v graph.Value) []byte {
 		for _, l := range n.Labels {
 			dst = appendText(dst, l)
 		}
-		return appendMap(dst, n.Properties)
+		return appendText(appendMap(dst, n.Properties), n.Database)
 	case k == graph.KindRel && v.AsRel() != nil:
 		x := v.AsRel()
 		dst = appendFlag(binary.AppendUvarint(append(dst, byte(k)|tagFull), uint64(x.ID)), x.Deleted)
 		dst = binary.AppendUvarint(binary.AppendUvarint(dst, uint64(x.Start)), uint64(x.End))
-		dst = appendMap(appendText(dst, x.Type), x.Properties)
-		if start, end := x.Endpoints(); v.IsVirtual() {
+		dst = appendText(appendMap(appendText(dst, x.Type), x.Properties), x.Database)
+		if int64(x.ID) < 0 {
+			start, end := x.Endpoints()
 			dst = appendValue(appendValue(dst, start), end)
 		}
 		return dst
@@ -229,13 +230,13 @@ func (s *source) value(tag byte) graph.Value {
 		for range s.uvarint() {
 			n.Labels = append(n.Labels, s.text())
 		}
-		n.Properties = s.dict()
+		n.Properties, n.Database = s.dict(), s.text()
 		return graph.NodeOf(n)
 	case k == graph.KindRel:
 		x := &graph.Relationship{ID: graph.RelID(s.uvarint()), Deleted: s.byte() == 1}
 		x.Start, x.End = graph.NodeID(s.uvarint()), graph.NodeID(s.uvarint())
 		x.Type = s.text()
-		x.Properties = s.dict()
+		x.Properties, x.Database = s.dict(), s.text()
 		if int64(x.ID) < 0 {
 			x.VirtualStart, x.VirtualEnd = s.value(s.byte()).AsNode(), s.value(s.byte()).AsNode()
 		}

@@ -91,6 +91,7 @@ var places = []place{
 	{"node/internal/admin", 6, 90},
 	{"node/internal/activity", 6, 55},
 	{"node/internal/txn", 6, 58},
+	{"node/internal/composite", 6, 59},
 	{"node/internal/session", 6, 100},
 	{"node/internal/consoleapi", 6, 108},
 	{"node/internal/httpapi", 6, 110},

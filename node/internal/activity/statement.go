@@ -74,7 +74,7 @@ func (s *Statement) End(rows int64, err error) {
 	if s.number != 0 && origin != Forwarded && t.routedTo.Load() == nil {
 		t.observeLatency(took)
 	}
-	if s.prepared != nil && t.number != 0 && origin == Direct && !t.hidden() {
+	if s.prepared != nil && t.number != 0 && origin == Direct && !t.request.Constituent && !t.hidden() {
 		t.tracker.Server.Metrics.Queries.Record(querystats.Execution{
 			Database: t.accountedTo(s.prepared), User: t.user, Statement: s.prepared.Source(),
 			Took: took, Rows: rows, Failed: err != nil,

@@ -38,6 +38,11 @@ func (t *Transaction) startTrace(ctx context.Context) context.Context {
 	case Forwarded:
 		ctx, t.trace.root = traces.Start(observe.WithSpan(ctx, client.Parent), "tx.run")
 	case Direct:
+		if t.request.Constituent {
+			ctx, t.trace.root = traces.Start(ctx, "tx.constituent")
+			t.trace.root.Text(telemetry.KeyDatabase, t.request.Database)
+			break
+		}
 		t.trace.traceparent = t.MetadataText("traceparent")
 		if state := t.MetadataText("tracestate"); state != "" && t.trace.traceparent != "" {
 			t.trace.traceparent = telemetry.WithTracestate(t.trace.traceparent, state)
@@ -75,7 +80,7 @@ func (t *Transaction) hidden() bool { return t.trace.poll && time.Since(t.starte
 
 func (t *Transaction) endTrace(err error) {
 	tr, span := &t.trace, t.trace.root
-	if t.request.Client.Origin == Direct {
+	if t.request.Client.Origin == Direct && !t.request.Constituent {
 		if !span.Sampled() && !t.hidden() {
 			span = t.tracker.Server.Traces.Retain(t.spanName(), tr.traceparent, t.started, err != nil)
 			if tr.commitTo > 0 {

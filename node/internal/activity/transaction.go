@@ -42,6 +42,8 @@ type Request struct {
 	ReadOnly bool
 	Metadata *graph.Map
 	QueryLog QueryLog
+	// Constituent marks a part of a transaction on a composite database, which logs and counts the statements.
+	Constituent bool
 }
 
 // Transaction is the record of one transaction: Start, then List if it begins, then End.
@@ -71,7 +73,7 @@ type Transaction struct {
 func (t *Transaction) Start(ctx context.Context, tracker *Tracker, r Request) context.Context {
 	t.tracker, t.request, t.started = tracker, r, time.Now()
 	t.metadata.Store(r.Metadata)
-	if r.QueryLog.Enabled && r.Client.Origin == Direct {
+	if r.QueryLog.Enabled && r.Client.Origin == Direct && !r.Constituent {
 		t.waits = &observe.Waited{}
 		ctx = t.waits.Summing(ctx)
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"runtime/debug"
+	"sync/atomic"
 
 	"graticule/bolt"
 	"graticule/graph"
@@ -47,6 +48,10 @@ type execution struct {
 	results map[int64]bolt.Result
 	lastID  int64
 	rows    []byte
+
+	constituent bool         // see Request.Constituent
+	fetches     int64        // fetch frames handled
+	paused      atomic.Int64 // the last of them that the gateway has paused
 }
 
 // Serve runs the transaction of one stream until the gateway closes it or ctx ends. It returns an error only for a panic.
@@ -83,6 +88,8 @@ func (e *execution) intercept(f frame) bool {
 		cause := failure.Of(context.Canceled)
 		_ = json.Unmarshal(f.payload, cause)
 		e.cancel(cause)
+	case f.kind == framePause:
+		e.paused.Store(decoder(f.payload).Int())
 	case f.kind == frameCredit && len(f.payload) == 1:
 		for range min(int(f.payload[0]), len(e.spent)) {
 			<-e.spent
@@ -155,7 +162,7 @@ func (e *execution) open(ctx context.Context, payload []byte) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
-	e.session = accepted.Session
+	e.session, e.constituent = accepted.Session, req.Constituent != ""
 	e.cfg = bolt.TxConfig{
 		Database: accepted.Database, Read: req.Read, Bookmarks: req.Bookmarks,
 		Metadata: req.Metadata.Values, ImpersonatedUser: req.Impersonated, Implicit: req.Implicit,
@@ -186,7 +193,11 @@ func (e *execution) run(ctx context.Context, d *packstream.Decoder) (_ reply, er
 	}
 	e.lastID++
 	e.results[e.lastID] = r
-	return reply{Columns: r.Columns()}, nil
+	answer := reply{Columns: r.Columns()}
+	if s, ok := r.(Snapshotter); ok && e.constituent {
+		answer.Bookmark = s.Snapshot()
+	}
+	return answer, nil
 }
 
 func (e *execution) advance(ctx context.Context, f frame) (_ reply, err error) {
@@ -208,18 +219,31 @@ func (e *execution) advance(ctx context.Context, f frame) (_ reply, err error) {
 	return reply{Summary: summaryOf(r.Summary())}, nil
 }
 
-func (e *execution) fetch(ctx context.Context, r bolt.Result, limit int64) (bool, error) {
-	more, err := r.Fetch(ctx, limit, func(row []graph.Value) error {
-		if e.rows = encoding.Append(e.rows, graph.List(row)); len(e.rows) < batchSize {
-			return nil
-		}
-		return e.flush(r.Context())
-	})
+func (e *execution) fetch(ctx context.Context, r bolt.Result, limit int64) (more bool, err error) {
+	if e.fetches++; e.constituent && e.tx != nil {
+		more, err = e.fetchInSteps(ctx, r, limit)
+	} else {
+		more, err = r.Fetch(ctx, limit, func(row []graph.Value) error {
+			_, err := e.buffer(r, row)
+			return err
+		})
+	}
 	// Rows before an error reach the client, as they do locally. The result's context may have ended with its last row.
 	if flushed := e.flush(context.Background()); err == nil {
 		err = flushed
 	}
 	return more, err
+}
+
+// buffer adds a row to the next frame, and returns its size.
+func (e *execution) buffer(r bolt.Result, row []graph.Value) (int, error) {
+	before := len(e.rows)
+	e.rows = encoding.Append(e.rows, graph.List(row))
+	size := len(e.rows) - before
+	if len(e.rows) < batchSize {
+		return size, nil
+	}
+	return size, e.flush(r.Context())
 }
 
 // flush sends the buffered rows once the gateway has room for them.

@@ -47,6 +47,9 @@ type Transaction struct {
 	unwatch  func() bool
 	leader   string
 	results  int64 // statements sent; a result's id is its statement's ordinal
+	fetches  int64 // fetch frames sent
+	paused   int64 // the last of them that was paused
+	snapshot string
 	wrote    bool
 	inDoubt  bool  // a request that may commit was sent
 	err      error // that ended the stream
@@ -71,6 +74,12 @@ func (t *Transaction) Leader() string { return t.leader }
 
 // Run starts a statement.
 func (t *Transaction) Run(text string, params *graph.Map, effect Effect) (*Result, error) {
+	return t.RunAndFetch(text, params, effect, 0)
+}
+
+// RunAndFetch is Run that saves the round trip of the first Fetch, unless limit is 0. That call must be the next one,
+// with the same limit.
+func (t *Transaction) RunAndFetch(text string, params *graph.Map, effect Effect, limit int64) (*Result, error) {
 	opening := t.results == 0
 	if opening {
 		_ = t.link.sendJSON(frameOpen, t.request) // await reports a failed stream
@@ -85,6 +94,10 @@ func (t *Transaction) Run(text string, params *graph.Map, effect Effect) (*Resul
 	t.results++
 	t.wrote = t.wrote || effect == Writes
 	err := t.send(frameRun, encoding.AppendMap(packstream.AppendString(nil, text), params), effect == CommitsItself)
+	result := &Result{t: t, id: t.results, asked: limit != 0 && t.request.Explicit && effect != CommitsItself}
+	if err == nil && result.asked {
+		err = t.send(frameFetch, result.fetchRequest(limit), false)
+	}
 	if err == nil && opening {
 		err = t.awaitOpen()
 	}
@@ -95,7 +108,8 @@ func (t *Transaction) Run(text string, params *graph.Map, effect Effect) (*Resul
 	if err != nil {
 		return nil, err
 	}
-	return &Result{t: t, id: t.results, columns: r.Columns}, nil
+	result.columns, t.snapshot = r.Columns, r.Bookmark
+	return result, nil
 }
 
 func (t *Transaction) awaitOpen() error {
@@ -132,6 +146,9 @@ func (t *Transaction) send(kind byte, payload []byte, mayCommit bool) error {
 	if mayCommit {
 		t.inDoubt = true
 		t.link.patient.Store(true)
+	}
+	if kind == frameFetch {
+		t.fetches++
 	}
 	_ = t.link.send(kind, payload)
 	return nil
@@ -203,6 +220,7 @@ type Result struct {
 	id      int64
 	columns []string
 	summary bolt.Summary
+	asked   bool // the first fetch frame went with the statement
 	ended   bool
 }
 
@@ -222,7 +240,7 @@ func (r *Result) Context() context.Context {
 
 // Fetch emits at most limit rows, or all if limit is negative, and reports whether there may be more.
 func (r *Result) Fetch(limit int64, emit func([]graph.Value) error) (bool, error) {
-	err := r.advance(frameFetch, packstream.AppendInt(packstream.AppendInt(nil, r.id), limit), func(rows []byte) error {
+	err := r.advance(frameFetch, r.fetchRequest(limit), func(rows []byte) error {
 		for d := decoder(rows); len(d.B) > 0; {
 			row := d.List()
 			if d.Err != nil {
@@ -235,6 +253,10 @@ func (r *Result) Fetch(limit int64, emit func([]graph.Value) error) (bool, error
 		return nil
 	})
 	return err == nil && !r.ended, err
+}
+
+func (r *Result) fetchRequest(limit int64) []byte {
+	return packstream.AppendInt(packstream.AppendInt(nil, r.id), limit)
 }
 
 // unreadable reports a row that PackStream cannot carry, which no retry would change.
@@ -254,7 +276,9 @@ func (r *Result) advance(kind byte, payload []byte, rows func([]byte) error) err
 	if r.ended {
 		return nil
 	}
-	if err := r.t.send(kind, payload, r.t.wrote && !r.t.request.Explicit); err != nil {
+	if r.asked {
+		r.asked = false
+	} else if err := r.t.send(kind, payload, r.t.wrote && !r.t.request.Explicit); err != nil {
 		return err
 	}
 	answer, err := r.t.await(rows)

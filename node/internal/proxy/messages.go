@@ -23,6 +23,7 @@ const (
 	frameCommit  = 'C'
 	frameCredit  = 'A'
 	frameCancel  = 'K'
+	framePause   = 'P' // from format level 3
 
 	// From the executor.
 	frameRows  = 'r'
@@ -46,6 +47,9 @@ type Request struct {
 	Bookmarks []string       `json:"bookmarks,omitempty"`
 	Timeout   *time.Duration `json:"timeout,omitempty"`
 	Metadata  Map            `json:"metadata,omitzero"`
+
+	// Constituent is a composite.Reads if the transaction is part of one on a composite database; from format level 3.
+	Constituent string `json:"constituent,omitempty"`
 
 	Connection string `json:"connection,omitempty"`
 	Client     string `json:"client,omitempty"`

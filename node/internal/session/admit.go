@@ -13,6 +13,7 @@ const memoryRerunsMax = 3
 // runLocal admits a statement and starts it on this server's replica.
 func (r *result) runLocal() (txn.Result, error) {
 	t, s := r.tx, &r.statement
+	s.Linearizable = s.Linearizable || t.confirmsAtStart()
 	if s.Command() != nil || s.ServerScoped() { // operators must get through an overload
 		return t.local.Run(*s)
 	}

@@ -25,6 +25,9 @@ func (t *transaction) authorize(s txn.Statement) error {
 	if _, changes := s.Command().(*ast.SetOwnPassword); t.session.principal.MustChangePassword && !changes {
 		return t.passwordExpired()
 	}
+	if t.onComposite && s.Cut().Whole != nil {
+		return nil // the rest is for the constituents to check
+	}
 	if def.ID == local.SystemGroup {
 		if err := s.CheckSystem(); err != nil {
 			return err
@@ -51,7 +54,7 @@ func (t *transaction) checkWritable(s txn.Statement) error {
 	switch def := t.scope.Database; {
 	case s.Kind() == cypher.Admin && t.config.Read:
 		return status.InVersion(s.Version(), status.ReadAccess("system"))
-	case !s.Updates():
+	case !s.Updates(), t.onComposite:
 	case def.ReadOnly:
 		return status.New(code, "42N18", "Database '%s' is read only: it was altered to SET ACCESS READ ONLY.", def.Name)
 	case t.session.m.Config.ReadOnly(def.Name):
@@ -65,7 +68,7 @@ func (t *transaction) checkWritable(s txn.Statement) error {
 func (t *transaction) mayShow(show *ast.Show) error {
 	g, def := t.scope.Grants, t.scope.Database
 	database := func(action string) error {
-		if g.Set.Database(action, def.Name, def.ID == g.Home) {
+		if t.onComposite || g.Set.Database(action, def.Name, def.ID == g.Home) { // a constituent checks its own
 			return nil
 		}
 		return auth.Forbidden("Permission has not been granted for %s.", g.Whoami())

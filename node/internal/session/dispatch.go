@@ -9,6 +9,7 @@ import (
 	"graticule/bolt"
 	"graticule/graph"
 	"graticule/node/internal/activity"
+	"graticule/node/internal/composite"
 	"graticule/node/internal/gds"
 	"graticule/node/internal/local"
 	"graticule/node/internal/proxy"
@@ -28,6 +29,9 @@ func (t *transaction) use(s txn.Statement) {
 		t.config.Database = "system"
 		return
 	}
+	if t.onComposite {
+		return
+	}
 	state, _ := t.session.m.Catalog.State()
 	first := state.Find(names[0])
 	if first != nil && !slices.ContainsFunc(names, func(name string) bool { return state.Find(name) != first }) {
@@ -41,14 +45,18 @@ func (t *transaction) locate() error {
 	if t.scope.Database.ID == local.SystemGroup {
 		return nil
 	}
+	if t.onComposite {
+		t.composite = composite.New(&t.system, t.constituents(), m.directory(t.scope.Database), t.bookmarks)
+		return nil
+	}
 	direct := s.client.Origin == activity.Direct
 	t.pinned = s.pinned || direct && t.mustPin()
-	t.scope.Strict = !t.config.Read && (s.strict || t.pinned)
+	t.scope.Strict = !t.config.Read && (s.strict || t.pinned) && s.confirmsAtCommit()
 	r := m.Replicas.Get(t.scope.Database.ID)
 	if r == nil {
 		return t.mayProxy()
 	}
-	if direct && (t.pinned || s.routesOnServer()) {
+	if direct && (t.pinned || s.routesOnServer() || s.part != "" && m.Proxies()) {
 		if ids := t.executors(); len(ids) == 0 || ids[0] != m.ID {
 			return nil
 		}
@@ -71,6 +79,9 @@ func (r *result) dispatch() (txn.Result, error) {
 	m, def := t.session.m, t.scope.Database
 	if def.ID == local.SystemGroup {
 		return t.system.Run(s)
+	}
+	if t.composite != nil {
+		return t.composite.Run(s)
 	}
 	needs := gds.NeedsOf(s.Calls(), s.Params)
 	r.statement.Linearizable = needs.Projects

@@ -7,6 +7,7 @@ import (
 	"graticule/bolt"
 	"graticule/node/internal/activity"
 	"graticule/node/internal/auth"
+	"graticule/node/internal/composite"
 	"graticule/node/internal/proxy"
 	"graticule/transport"
 )
@@ -40,7 +41,7 @@ func (m *Manager) accept(ctx context.Context, req *proxy.Request) (proxy.Accepte
 		return proxy.Accepted{}, err
 	}
 	s := &session{
-		m: m, pinned: req.Secondary, strict: req.Strict,
+		m: m, pinned: req.Secondary, strict: req.Strict, part: composite.Reads(req.Constituent),
 		principal: auth.Principal{Name: req.User, ID: req.UserID, Provider: auth.ProviderNative},
 		client: activity.Client{Origin: activity.Routed, Parent: req.Span, ConnInfo: bolt.ConnInfo{
 			ID: "routed-" + req.Connection, Client: req.Client, Server: req.Gateway,

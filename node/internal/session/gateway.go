@@ -9,6 +9,7 @@ import (
 
 	"graticule/catalog"
 	"graticule/node/internal/activity"
+	"graticule/node/internal/composite"
 	"graticule/node/internal/failure"
 	"graticule/node/internal/observe"
 	"graticule/node/internal/peer"
@@ -92,12 +93,17 @@ func (t *transaction) executors() []string {
 	return m.Routing().Executors(m.replicasOf(t.scope.Database), client, m.ID, t.config.Read, m.gateway.turn.Add(1))
 }
 
+// leaderHint returns the leader of a database as far as this server knows without asking, or "".
+func (m *Manager) leaderHint(def *catalog.Database) string {
+	if own := m.Replicas.Get(def.ID); own != nil {
+		return cmp.Or(own.LeaderHint(), m.gateway.leaderOf(def.ID))
+	}
+	return m.gateway.leaderOf(def.ID)
+}
+
 // replicasOf is servers with what this server knows sooner than gossip.
 func (m *Manager) replicasOf(def *catalog.Database) []routing.Server {
-	own, leader := m.Replicas.Get(def.ID), m.gateway.leaderOf(def.ID)
-	if own != nil {
-		leader = cmp.Or(own.LeaderHint(), leader)
-	}
+	own, leader := m.Replicas.Get(def.ID), m.leaderHint(def)
 	servers := m.servers(def)
 	for i := range servers {
 		s := &servers[i]
@@ -135,7 +141,10 @@ func (t *transaction) connect(server string, lastResort bool) error {
 		return proxy.Unreachable(name, err)
 	}
 	executor := proxy.Executor{Conn: conn, Name: name, Reserve: m.Memory.Room, Lost: func() { m.gateway.suspect(server) }}
-	t.remote = txn.NewRemote(&t.scope, executor, t.proxyRequest())
+	req := t.proxyRequest()
+	// A client that used the constituent itself would be sent to its leader, if its own region has no replica.
+	req.Strict = req.Strict || t.session.part == composite.AtStart && member.Region != m.Config.Region
+	t.remote = txn.NewRemote(&t.scope, executor, req)
 	t.record.RouteTo(name)
 	return nil
 }
@@ -150,7 +159,7 @@ func (t *transaction) proxyRequest() proxy.Request {
 		Strict:    t.pinned || s.client.RoutingContext["region"] == "",
 		Bookmarks: cfg.Bookmarks, Metadata: proxy.Map{Values: t.record.Metadata()},
 		Connection: s.client.ID, Client: s.client.Client, Gateway: s.client.Server, Region: s.region(),
-		Span: observe.SpanIDs(t.scope.Context),
+		Span: observe.SpanIDs(t.scope.Context), Constituent: string(s.part),
 	}
 	if cfg.HasTimeout {
 		req.Timeout = new(cfg.Timeout)

@@ -32,12 +32,13 @@ type Manager struct {
 	Disk      spill.Disk    // for rows that do not fit into memory
 	Routed    proxy.Streams // transactions that run here for clients of other servers
 
-	workers    exec.Workers // that help heavy reads
-	sessions   sync.Map     // set of *session
-	hosted     sync.Map     // *hosted by *replica.Replica
-	emptyStore func() (*graphstore.Store, error)
-	gateway    gateway
-	warned     atomic.Pointer[time.Time] // when unknown routing names were last logged
+	workers     exec.Workers // that help heavy reads
+	sessions    sync.Map     // set of *session
+	hosted      sync.Map     // *hosted by *replica.Replica
+	directories sync.Map     // *composite.Directory by name
+	emptyStore  func() (*graphstore.Store, error)
+	gateway     gateway
+	warned      atomic.Pointer[time.Time] // when unknown routing names were last logged
 }
 
 // Init prepares what all sessions share.

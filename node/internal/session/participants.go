@@ -7,6 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"graticule/cypher/exec"
+	"graticule/node/internal/composite"
 	"graticule/node/internal/replica"
 	"graticule/node/internal/txn"
 	"graticule/replication"
@@ -21,13 +22,18 @@ type participants struct {
 	hosted  *hosted          // of local
 	remote  *txn.Remote
 
+	composite *composite.Transaction // instead of local and remote
+
 	server string // id of the one it is bound to; "" until then
 	pinned bool   // no primary may run it
 }
 
 // main returns the participant that has the graph or, without one, the catalog.
 func (p *participants) main() txn.Transaction {
-	if p.remote != nil {
+	switch {
+	case p.composite != nil:
+		return p.composite
+	case p.remote != nil:
 		return p.remote
 	}
 	return p.here()
@@ -51,6 +57,9 @@ func (p *participants) commit() error {
 			return err
 		}
 	}
+	if p.composite != nil {
+		return p.composite.Commit()
+	}
 	if p.remote != nil {
 		return p.remote.Commit()
 	}
@@ -59,6 +68,9 @@ func (p *participants) commit() error {
 
 func (p *participants) rollback(cause error) {
 	p.system.Rollback(cause)
+	if p.composite != nil {
+		p.composite.Rollback(cause)
+	}
 	if p.remote != nil {
 		p.remote.Rollback(cause)
 	}

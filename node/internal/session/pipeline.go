@@ -9,16 +9,21 @@ import (
 	"graticule/node/internal/activity"
 	"graticule/node/internal/admission"
 	"graticule/node/internal/txn"
+	"graticule/status"
 )
 
 // Run implements bolt.Transaction, and runs auto-commit statements too.
 func (t *transaction) Run(ctx context.Context, text string, params *graph.Map) (bolt.Result, error) {
-	r := &result{tx: t, statement: txn.Statement{Text: text, Params: params}}
-	r.record.Start(&t.record, text, params)
+	return t.run(ctx, txn.Statement{Text: text, Params: params})
+}
+
+func (t *transaction) run(ctx context.Context, s txn.Statement) (bolt.Result, error) {
+	r := &result{tx: t, statement: s}
+	r.record.Start(&t.record, s.Text, s.Params)
 	err := r.start()
 	if errors.Is(err, errOtherServer) {
 		r.record.Delegate()
-		return t.runDetached(text, params)
+		return t.runDetached(s.Text, s.Params)
 	}
 	if err != nil {
 		return nil, r.finish(ctx, err)
@@ -44,18 +49,22 @@ type result struct {
 func (r *result) start() error {
 	t, s := r.tx, &r.statement
 	auto := t.scope.Mode == txn.AutoCommit
-	if !auto {
-		if err := t.usable(); err != nil {
-			return err
-		}
+	ready := t.usable
+	if auto {
+		ready = t.expectComposite
+	}
+	if err := ready(); err != nil {
+		return err
 	}
 	if err := t.prepare(s); err != nil {
 		return err
 	}
 	r.record.Prepared(s.Prepared)
+	if err := t.checkUse(*s); err != nil {
+		return status.InVersion(s.Version(), err)
+	}
 	if auto {
-		t.use(*s)
-		if err := t.begin(); err != nil {
+		if err := r.begin(); err != nil {
 			return err
 		}
 	}
@@ -64,6 +73,16 @@ func (r *result) start() error {
 	}
 	r.record.Running()
 	return r.rerunAlone(r.started(r.dispatch()))
+}
+
+// begin opens the transaction of an auto-commit statement.
+func (r *result) begin() error {
+	t, s := r.tx, &r.statement
+	t.use(*s)
+	if err := t.begin(); err != nil || t.onComposite == (s.Cut() != nil) {
+		return err
+	}
+	return t.prepare(s) // the database is of another kind than was expected
 }
 
 // started notes what a participant has returned.
@@ -82,7 +101,11 @@ func (t *transaction) prepare(s *txn.Statement) (err error) {
 		language = d.Language
 	}
 	span := t.record.Span("cypher.prepare")
-	s.Prepared, err = t.session.m.Engine.Prepare(s.Text, language)
+	if engine := t.session.m.Engine; t.onComposite {
+		s.Prepared, err = engine.PrepareComposite(s.Text, language, t.Database())
+	} else {
+		s.Prepared, err = engine.Prepare(s.Text, language)
+	}
 	span.End(err)
 	if err == nil {
 		t.version = s.Version()

@@ -62,7 +62,7 @@ func (m *Manager) routingProcedure(c *exec.ProcedureContext, a []graph.Value) ([
 	if len(a) > 1 && a[1].Kind() == graph.KindString {
 		database = a[1].AsString()
 	}
-	def, err := m.Auth.VisibleDatabase(database, t.Grants())
+	def, err := m.visibleDatabase(database, t.Grants())
 	if err != nil {
 		return nil, err
 	}

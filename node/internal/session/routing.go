@@ -27,7 +27,7 @@ func (s *session) Route(ctx context.Context, req bolt.RouteRequest) (bolt.Routin
 	if err != nil {
 		return bolt.RoutingTable{}, err
 	}
-	def, err := s.m.Auth.VisibleDatabase(req.Database, acting)
+	def, err := s.m.visibleDatabase(req.Database, acting)
 	if err != nil {
 		return bolt.RoutingTable{}, err
 	}
@@ -47,9 +47,13 @@ func (s *session) Route(ctx context.Context, req bolt.RouteRequest) (bolt.Routin
 func (m *Manager) routingTable(ctx context.Context, def *catalog.Database, context map[string]string) (bolt.RoutingTable, error) {
 	cfg := m.Routing()
 	var table routing.Table
-	if cfg.RoutesOnServer(context["address"]) && m.Proxies() {
+	state, _ := m.Catalog.State()
+	switch _, isComposite := state.Composite(def.Name); {
+	case cfg.RoutesOnServer(context["address"]) && m.Proxies():
 		table = routing.SingleAddress(cmp.Or(context["address"], m.Members.Topology().Self().Bolt))
-	} else {
+	case isComposite:
+		table = m.compositeTable(cfg, def, context)
+	default:
 		table = m.fullTable(ctx, cfg, def, context)
 	}
 	return bolt.RoutingTable{TTL: cfg.TTLOf(table), Database: def.Name, Route: table.Route, Read: table.Read, Write: table.Write}, nil

@@ -10,6 +10,7 @@ import (
 	"graticule/graph"
 	"graticule/node/internal/activity"
 	"graticule/node/internal/auth"
+	"graticule/node/internal/composite"
 	"graticule/node/internal/txn"
 	"graticule/status"
 )
@@ -24,6 +25,9 @@ type session struct {
 	strict   bool     // see txn.Scope.Strict
 	pinned   bool     // the gateway has asked for a secondary
 	warnings []string // about the routing context, for the first result
+
+	part        composite.Reads // "" unless its transaction is on a constituent of a composite database
+	constituent string          // id of the database that such a transaction must find
 }
 
 // Logon implements bolt.Session.

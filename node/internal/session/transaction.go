@@ -27,10 +27,11 @@ type transaction struct {
 	timer  *time.Timer             // of the timeout; nil without one
 
 	participants
-	bookmarks  routing.Bookmarks // that no participant has waited for, to be handed on
-	draft      *admin.Draft      // nil for an auto-commit statement
-	statements statementType     // what it has run so far
-	version    int               // of the language of the last statement
+	onComposite bool              // its database is a composite one
+	bookmarks   routing.Bookmarks // that no participant has waited for, to be handed on
+	draft       *admin.Draft      // nil for an auto-commit statement
+	statements  statementType     // what it has run so far
+	version     int               // of the language of the last statement
 }
 
 func (s *session) newTransaction(ctx context.Context, cfg bolt.TxConfig, mode txn.Mode) *transaction {
@@ -38,7 +39,7 @@ func (s *session) newTransaction(ctx context.Context, cfg bolt.TxConfig, mode tx
 	settings, likely := s.m.Dynamic(), s.likelyDatabase(cfg.Database)
 	request := activity.Request{
 		Client: &s.client, Login: s.principal.Name, Database: cfg.Database, Explicit: mode != txn.AutoCommit,
-		ReadOnly: cfg.Read, Metadata: cfg.Metadata, QueryLog: settings.QueryLog,
+		ReadOnly: cfg.Read, Metadata: cfg.Metadata, QueryLog: settings.QueryLog, Constituent: s.constituent != "",
 	}
 	if likely != nil {
 		request.Database, request.Exists = likely.Name, true
@@ -65,8 +66,11 @@ func (t *transaction) begin() (err error) {
 	if scope.Grants, err = t.session.privileges(t.config.ImpersonatedUser); err != nil {
 		return err
 	}
-	if scope.Database, err = m.Auth.DatabaseOf(t.config.Database, scope.Grants); err != nil {
+	if scope.Database, t.onComposite, err = m.databaseOf(t.config.Database, scope.Grants); err != nil {
 		return err
+	}
+	if id := t.session.constituent; id != "" && id != scope.Database.ID {
+		return unavailable("Database '%s' was replaced.", t.Database())
 	}
 	if err := scope.Grants.Enter(scope.Database); err != nil {
 		return err

@@ -23,6 +23,9 @@ func NewRemote(scope *Scope, executor proxy.Executor, request proxy.Request) *Re
 // Leader returns the database's leader as the executor knew it, or "".
 func (t *Remote) Leader() string { return t.stream.Leader() }
 
+// Snapshot returns the bookmark of what a transaction on a constituent has read, or "".
+func (t *Remote) Snapshot() string { return t.stream.Snapshot() }
+
 // Run implements Transaction.
 func (t *Remote) Run(s Statement) (Result, error) {
 	effect := proxy.Reads
@@ -32,7 +35,7 @@ func (t *Remote) Run(s Statement) (Result, error) {
 	case s.Updates():
 		effect = proxy.Writes
 	}
-	r, err := t.stream.Run(s.Text, s.Params, effect)
+	r, err := t.stream.RunAndFetch(s.Text, s.Params, effect, s.Prefetch)
 	if err != nil {
 		return nil, err
 	}

@@ -33,7 +33,10 @@ type System struct {
 }
 
 // Run implements Transaction.
-func (t *System) Run(s Statement) (Result, error) {
+func (t *System) Run(s Statement) (Result, error) { return t.RunWith(s, systemHost{t.Scope}) }
+
+// RunWith runs a statement without a graph, such as the outer scope of one on a composite database.
+func (t *System) RunWith(s Statement, host exec.Host) (Result, error) {
 	store, err := t.Catalog.EmptyStore()
 	if err != nil {
 		return nil, err
@@ -43,7 +46,7 @@ func (t *System) Run(s Statement) (Result, error) {
 		return nil, err
 	}
 	r := &cursorResult{scope: t.Scope, span: t.Scope.Activity.Execution(s.Prepared)}
-	if r.cursor, err = t.Scope.execute(s, empty, systemHost{t.Scope}, time.Now()); err != nil {
+	if r.cursor, err = t.Scope.execute(s, empty, host, time.Now()); err != nil {
 		r.span.End(err)
 		return nil, err
 	}

@@ -57,6 +57,8 @@ type Statement struct {
 	// Linearizable makes a snapshot taken for it hold all acknowledged writes, in either access mode.
 	Linearizable bool
 	Scheduler    exec.Scheduler // may be nil
+	// Prefetch, unless 0, is the limit of a first Fetch that follows at once. Remote sends it with the statement.
+	Prefetch int64
 }
 
 // Updates reports whether running the statement may change the graph.

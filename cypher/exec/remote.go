@@ -1,0 +1,303 @@
+package exec
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"graticule/cypher/ast"
+	"graticule/cypher/fragment"
+	"graticule/graph"
+	"graticule/status"
+)
+
+// cutting is the compiler's state in the outer scope of a statement on a composite database.
+type cutting struct {
+	*fragment.Statement
+	callers map[*ast.SingleQuery]*scope // around the CALL that a part belongs to
+	remotes []*remote                   // that enclosing operators may start ahead
+}
+
+// remote is a fragment as an operator. One invocation of it is one row that reaches it or, if it is fed, all of them.
+type remote struct {
+	*fragment.Fragment
+	shape           fragment.Shape
+	single, batched string
+	graph           *GraphSelector
+	imports, table  []int // slots of shape.Imports and shape.Table
+	results         []int
+	needs           int // the slots below this one decide an invocation
+	writes          bool
+	skip, limit     eval // may be nil
+}
+
+// part compiles one part of a UNION.
+func (c *compiler) part(part *ast.SingleQuery) *chain {
+	cut := c.cutting
+	if cut == nil {
+		return c.single(part)
+	}
+	if f := cut.Parts[part]; f != nil {
+		return c.remote(part, f)
+	}
+	before := len(cut.remotes)
+	ch := c.single(part)
+	if part.Conditional != nil { // a branch that is not taken must not reach its constituent
+		cut.remotes = cut.remotes[:before]
+	}
+	return ch
+}
+
+func (c *compiler) remote(part *ast.SingleQuery, f *fragment.Fragment) *chain {
+	cut, caller := c.cutting, c.cutting.callers[part]
+	x := &remote{Fragment: f, shape: fragment.Shape{Version: c.version}}
+	if caller != nil {
+		c.scope = importedScope(c.scope, caller, f.Importing)
+	}
+	own := c.scope
+	for _, name := range slices.Sorted(maps.Keys(own.slots)) {
+		switch column := caller == nil && !own.outer[name]; {
+		case column && (f.Mentions(name) || f.ProjectsAll()):
+			x.shape.Table, x.table = append(x.shape.Table, name), append(x.table, own.slots[name])
+		case !column && f.Mentions(name):
+			x.shape.Imports, x.imports = append(x.shape.Imports, name), append(x.imports, own.slots[name])
+			x.needs = max(x.needs, own.slots[name]+1)
+		}
+	}
+	x.shape.Fed = c.fed || len(x.table) > 0
+	c.selectGraph(x, caller)
+
+	// The constituent compiles the body again. This finds its errors, columns and parameters.
+	c.cutting, c.scope = nil, own
+	body := c.single(part)
+	c.cutting = cut
+	x.writes = c.isUpdating(&ast.Query{Parts: []*ast.SingleQuery{part}})
+	x.shape.Columns = body.columns
+	for range body.columns {
+		x.results = append(x.results, c.slot())
+	}
+	x.single, x.batched = f.Single(x.shape), f.Batched(x.shape)
+
+	ch := &chain{columns: body.columns, slots: x.results, returns: body.returns}
+	c.add(ch, "Fragment", part, func(r *run, next sink, enough *errEnough) sink {
+		if x.shape.Fed {
+			return &fedSink{r: r, x: x, next: next, enough: enough}
+		}
+		return &flatSink{r: r, next: next, f: x.invoke}
+	}).remote = x
+	if !x.shape.Fed {
+		cut.remotes = append(cut.remotes, x)
+	}
+	return ch
+}
+
+// importedScope returns what a part of a CALL sees: the names of the scope clause, or those of its own importing WITH.
+func importedScope(given, caller *scope, with *ast.With) *scope {
+	if given.outer != nil {
+		return given
+	}
+	s := newScope()
+	for name, slot := range caller.slots {
+		listed := func(i ast.ReturnItem) bool { return i.Expr.(*ast.Variable).Name == name }
+		if with != nil && (with.Star || slices.ContainsFunc(with.Items, listed)) {
+			s.slots[name], s.kinds[name] = slot, caller.kinds[name]
+		}
+	}
+	return s
+}
+
+// selectGraph compiles USE, which also sees the variables around its CALL that are not imported.
+func (c *compiler) selectGraph(x *remote, caller *scope) {
+	if caller != nil {
+		c.scope = caller
+	}
+	c.scope = c.scope.clone()
+	x.graph = c.graphSelector(x.Graph)
+	names := map[string]bool{}
+	freeVariables(x.Graph.Key, names)
+	for name := range names {
+		if slot, ok := c.scope.slots[name]; ok {
+			x.needs = max(x.needs, slot+1)
+		}
+	}
+	if x.Limit != nil {
+		x.limit = c.expr(x.Limit)
+	}
+	if x.Skip != nil {
+		x.skip = c.expr(x.Skip)
+	}
+}
+
+// expected returns how many rows the outer scope will probably take, or -1 for all.
+func (x *remote) expected(r *run, f frame) int64 {
+	if x.limit == nil || r.writes {
+		return -1
+	}
+	total := int64(0)
+	for _, e := range []eval{x.skip, x.limit} {
+		if e == nil {
+			continue
+		}
+		n, err := r.count("LIMIT", e, f)
+		if err != nil || n > 1<<40 {
+			return -1
+		}
+		total += n
+	}
+	return max(total, 1)
+}
+
+// invoke runs the fragment for one row, unless that was started ahead.
+func (x *remote) invoke(r *run, f frame, emit func() error) error {
+	if r.ahead[x] == nil {
+		ahead := r.startAhead([]*remote{x}, []frame{f})
+		defer ahead.close()
+		ahead.at(0)
+	}
+	call := r.ahead[x]
+	delete(r.ahead, x)
+	return call.each(r, x, f, emit)
+}
+
+// arguments returns the values of slots, which must mean the same on another graph.
+func (x *remote) arguments(dst []graph.Value, f frame, slots []int, names []string, to string) ([]graph.Value, error) {
+	for i, slot := range slots {
+		if kind := entityIn(f[slot]); kind != "" {
+			return nil, status.New(status.TypeError, "22N16",
+				"Importing %s values in remote subqueries is currently not supported. Import a property or the element "+
+					"id of `%s` instead.", kind, names[i]).
+				Explained("Importing entity values to a graph with a USE clause is not supported. Attempted to import `" +
+					names[i] + "` to `" + to + "`.")
+		}
+		dst = append(dst, f[slot])
+	}
+	return dst, nil
+}
+
+// entityIn names the kind of the first entity in a value, or returns "".
+func entityIn(v graph.Value) string {
+	switch v.Kind() {
+	case graph.KindNode:
+		return "node"
+	case graph.KindRel:
+		return "relationship"
+	case graph.KindPath:
+		return "path"
+	case graph.KindList:
+		for _, item := range v.AsList() {
+			if kind := entityIn(item); kind != "" {
+				return kind
+			}
+		}
+	case graph.KindMap:
+		for i := range v.AsMap().Len() {
+			_, item := v.AsMap().At(i)
+			if kind := entityIn(item); kind != "" {
+				return kind
+			}
+		}
+	}
+	return ""
+}
+
+// start sends invocations to a constituent. Each is a list as fragment.Batched describes it.
+func (x *remote) start(r *run, to string, invocations []graph.Value, expected int64) *fragmentStream {
+	call := FragmentCall{Graph: to, Text: x.single, Directory: x.Directory, Writes: x.writes, Expected: expected}
+	s := &fragmentStream{indexed: len(invocations) > 1 || len(x.imports) > 0}
+	switch {
+	case s.indexed:
+		call.Text, call.Rows = x.batched, graph.List(invocations)
+	case x.shape.Fed:
+		call.Rows = invocations[0].AsList()[1]
+	}
+	s.rows, s.err = r.constituents().Start(call)
+	return s
+}
+
+// fedSink runs a fragment behind NEXT. Each constituent gets all the rows that select it as one table.
+type fedSink struct {
+	r      *run
+	x      *remote
+	next   sink
+	enough *errEnough
+
+	graphs []string
+	tables map[string][]graph.Value
+	held   int64
+}
+
+func (s *fedSink) push(f frame) error {
+	to, err := s.x.graph.resolve(s.r, f)
+	if err != nil {
+		return err
+	}
+	row, err := s.x.arguments(nil, f, s.x.table, s.x.shape.Table, to)
+	if err != nil {
+		return err
+	}
+	size := SizeOf(row)
+	if err := s.r.grow(size); err != nil {
+		return err
+	}
+	s.held += size
+	if s.tables == nil {
+		s.tables = map[string][]graph.Value{}
+	}
+	if s.tables[to] == nil {
+		s.graphs = append(s.graphs, to)
+	}
+	s.tables[to] = append(s.tables[to], graph.List(row))
+	return nil
+}
+
+func (s *fedSink) done() error {
+	defer func() { s.r.shrink(s.held) }()
+	if err := s.run(); err != nil && err != error(s.enough) {
+		return err
+	}
+	return s.next.done()
+}
+
+func (s *fedSink) run() error {
+	r, x, f := s.r, s.x, slices.Clone(s.r.base)
+	if len(s.graphs) == 0 { // an aggregation has a row even so, if the graph does not depend on the table
+		if to, err := x.graph.resolve(r, f); err == nil {
+			s.graphs = []string{to}
+		}
+	}
+	streams := make([]*fragmentStream, len(s.graphs))
+	for i, to := range s.graphs {
+		args, err := x.arguments([]graph.Value{graph.Int(0)}, f, x.imports, x.shape.Imports, to)
+		if err != nil {
+			return err
+		}
+		streams[i] = x.start(r, to, []graph.Value{graph.List(append(args, graph.List(s.tables[to])))}, -1)
+		defer streams[i].close()
+	}
+	for _, stream := range streams {
+		if err := (&invocation{stream: stream}).each(r, x, f, func() error { return s.next.push(f) }); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// describe says where the fragment runs, and what is sent there.
+func (x *remote) describe(r *run) string {
+	names := r.constituents().Names()
+	if !ast.Any(x.Graph.Key, isVariable) {
+		if to, err := x.graph.resolve(r, make(frame, r.width)); err == nil {
+			names = []string{to}
+		}
+	}
+	places := make([]string, len(names))
+	for i, name := range names {
+		places[i] = r.constituents().Locate(name)
+	}
+	return "USE " + x.Graph.Text + " [" + strings.Join(places, ", ") + "] " + strings.TrimSpace(x.Body)
+}
+
+func isVariable(e ast.Expr) bool {
+	_, ok := e.(*ast.Variable)
+	return ok
+}

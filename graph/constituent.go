@@ -1,0 +1,95 @@
+package graph
+
+// An entity that has left a constituent of a composite database carries its content and the id of its database. The
+// number of the constituent is in the upper bits of its id, so that entities of different constituents differ.
+const (
+	constituentShift = 44
+	storedIDMask     = 1<<constituentShift - 1
+)
+
+// DatabaseOr returns the id of the database of a node or relationship that has left a constituent, and otherwise own.
+func (v Value) DatabaseOr(own string) string {
+	switch {
+	case !v.IsVirtual():
+	case v.kind == KindNode && v.AsNode().Database != "":
+		return v.AsNode().Database
+	case v.kind == KindRel && v.AsRel().Database != "":
+		return v.AsRel().Database
+	}
+	return own
+}
+
+// Constituent marks the entities that one database gives to a composite.
+type Constituent struct {
+	Number   uint64 // from 1, and unique within the composite
+	Database string // id
+}
+
+// Export returns v with all its entities marked. They must have their content at hand, and are not changed.
+func (c Constituent) Export(v Value) Value {
+	if !holdsEntity(v) {
+		return v
+	}
+	switch v.kind {
+	case KindNode:
+		n := Node{ID: v.NodeID(), Properties: &Map{}}
+		if v.AsNode() != nil {
+			n = *v.AsNode()
+		}
+		n.ID, n.Database = NodeID(c.mark(uint64(n.ID))), c.Database
+		return NodeOf(&n)
+	case KindRel:
+		r := Relationship{ID: v.RelID(), Properties: &Map{}}
+		if v.AsRel() != nil {
+			r = *v.AsRel()
+		}
+		r.ID, r.Database = RelID(c.mark(uint64(r.ID))), c.Database
+		r.Start, r.End = NodeID(c.mark(uint64(r.Start))), NodeID(c.mark(uint64(r.End)))
+		return RelOf(&r)
+	case KindPath:
+		return PathOf(&Path{Nodes: c.ExportAll(nil, v.AsPath().Nodes), Rels: c.ExportAll(nil, v.AsPath().Rels)})
+	case KindList:
+		return List(c.ExportAll(nil, v.AsList()))
+	}
+	m := NewMap(v.AsMap().Len())
+	for i := range v.AsMap().Len() {
+		key, item := v.AsMap().At(i)
+		m.Put(key, c.Export(item))
+	}
+	return MapOf(m)
+}
+
+// ExportAll appends the exported values to dst.
+func (c Constituent) ExportAll(dst, values []Value) []Value {
+	for _, v := range values {
+		dst = append(dst, c.Export(v))
+	}
+	return dst
+}
+
+func (c Constituent) mark(id uint64) uint64 {
+	if int64(id) < 0 { // virtual
+		return id
+	}
+	return id | c.Number<<constituentShift
+}
+
+func holdsEntity(v Value) bool {
+	switch v.kind {
+	case KindNode, KindRel, KindPath:
+		return true
+	case KindList:
+		for _, item := range v.AsList() {
+			if holdsEntity(item) {
+				return true
+			}
+		}
+	case KindMap:
+		for i := range v.AsMap().Len() {
+			if _, item := v.AsMap().At(i); holdsEntity(item) {
+				return true
+			}
+		}
+	}
+	return false
+}
