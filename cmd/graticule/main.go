@@ -13,6 +13,7 @@ import (
 
 	"graticule/cmd/graticule/backup"
 	"graticule/cmd/graticule/bench"
+	"graticule/cmd/graticule/cdc"
 	"graticule/cmd/graticule/config"
 	"graticule/cmd/graticule/csvimport"
 	"graticule/cmd/graticule/decommission"
@@ -58,7 +59,7 @@ func command(called string) *cobra.Command {
 		SilenceErrors: true,
 	}
 	root.AddCommand(server.Command(), backup.Command(), bench.Command(), demo.Command(), config.Command(), csvimport.Command(), shell.Command(), versionCommand())
-	root.AddCommand(csvimport.DatabaseCommand(), migrate.Command())
+	root.AddCommand(csvimport.DatabaseCommand(), migrate.Command(), cdc.Command())
 	root.AddCommand(backup.RestoreCommand(), health.Command())
 	root.AddCommand(diagnose.Command(), rollout.Command(), decommission.Command())
 	neo4jadmin.Register(root)
