@@ -121,6 +121,8 @@ type Database struct {
 	Policy    Policy         `json:"policy,omitzero" level:"2"`
 	Displaced []Displacement `json:"displaced,omitempty" level:"2"`
 
+	Capture Capture `json:"capture,omitzero" level:"3"`
+
 	Archive Archive `json:"archive,omitzero" level:"3"`
 	Standby Standby `json:"standby,omitzero" level:"3"`
 	Seal    uint64  `json:"seal,omitzero" level:"3"` // what the leader brings graphstore.Mode.Seal to; see Reseal

@@ -68,6 +68,10 @@ type Config struct {
 	// RaftLogBytes is by how much a database's raft log grows between two snapshots, unless the database is larger;
 	// default 256 MiB.
 	RaftLogBytes int64
+	// Each replica keeps captured changes for ChangeRetentionTime (default 48 h), and until ChangeRetentionBytes of newer
+	// ones follow them (default 2 GiB).
+	ChangeRetentionTime  time.Duration
+	ChangeRetentionBytes int64
 	// The scrub reads and verifies the files of all replicas in the background, at ScrubRate bytes a second at most
 	// (default 8 MiB). A pass begins at most once in ScrubInterval (default 5 minutes).
 	NoScrub       bool

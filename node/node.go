@@ -24,6 +24,7 @@ import (
 	"graticule/cypher/apoc"
 	"graticule/node/internal/admin"
 	"graticule/node/internal/auth"
+	"graticule/node/internal/cdc"
 	"graticule/node/internal/clusterkey"
 	"graticule/node/internal/commitid"
 	"graticule/node/internal/controller"
@@ -104,7 +105,7 @@ func New(cfg Config) (*Node, error) {
 	n.sessions.Analytics = n.newAnalytics()
 	analytics := n.sessions.Analytics.Service
 	n.jobs = n.newJobs()
-	n.sessions.Engine = cypher.New(n.sessions.Procedures(apoc.JobProcedures(n.jobs), n.serverProcedures(), n.admin.Procedures(), n.admin.PlacementProcedures(), n.admin.PinningProcedures(), analytics.Procedures()))
+	n.sessions.Engine = cypher.New(n.sessions.Procedures(apoc.JobProcedures(n.jobs), n.serverProcedures(), cdc.Procedures(), n.admin.Procedures(), n.admin.PlacementProcedures(), n.admin.PinningProcedures(), analytics.Procedures()))
 	n.sessions.Engine.AddFunctions(analytics.Functions())
 	n.sessions.Engine.Log = n.local.Log
 	n.http.Query = queryapi.New(n.sessions.Backend())

@@ -80,6 +80,7 @@ func (n *Node) wire() {
 				LeaderTag:       cfg.leaderTag,
 				MaxLag:          cfg.Routing.LagLimit(),
 				LeadersStay:     cfg.LeadersStay,
+				ChangeRetention: cfg.changeRetention(),
 			}
 		},
 	}

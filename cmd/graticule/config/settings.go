@@ -129,6 +129,8 @@ func generalSettings() []setting {
 		{"server.memory.pagecache.size", "0", "Memory for the graphs and indexes of all databases, at most half of what is available; 0 means a quarter.", size(func(c *node.Config) *int64 { return &c.Memory.PageCache })},
 		{"server.cluster.compression.enabled", "true", "Whether graph data on streams that this server opens to other regions is compressed.", negated(func(c *node.Config) *bool { return &c.NoCompression })},
 		{"db.cluster.raft.log.retained_size", "256m", "Raft log written between two snapshots of a database, and the most that is kept behind one.", size(func(c *node.Config) *int64 { return &c.RaftLogBytes })},
+		{"db.cdc.retention.time", "48h", "How long each replica keeps captured changes.", duration(func(c *node.Config) *time.Duration { return &c.ChangeRetentionTime }).whileRunning()},
+		{"db.cdc.retention.size", "2g", "Captured changes expire earlier once this much has followed them, counted before compression.", size(func(c *node.Config) *int64 { return &c.ChangeRetentionBytes }).whileRunning()},
 		{"server.disk.free.min", "128m", "Writes other than deletions and administration commands are refused while less than this is free on the volume of the data folder.", size(func(c *node.Config) *int64 { return &c.Disk.Low })},
 		{"server.disk.reserve", "32m", "Space kept in a file of the data folder, released for writes in flight when the volume is full. As much again is kept for the next start.", size(func(c *node.Config) *int64 { return &c.Disk.Reserve })},
 		{"server.scrub.enabled", "true", "Whether the files of all replicas are read and verified in the background.", negated(func(c *node.Config) *bool { return &c.NoScrub })},

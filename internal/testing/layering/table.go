@@ -67,6 +67,7 @@ var places = []place{
 	{"node/internal/generation", 6, 0},
 	{"node/internal/rejoin", 6, 0},
 	{"node/internal/scrub", 6, 0},
+	{"node/internal/cdc", 6, 0},
 	{"node/internal/contention", 6, 0},
 	{"node/internal/lifecycle", 6, 0},
 	{"node/internal/logfile", 6, 0},
@@ -113,6 +114,7 @@ var places = []place{
 	{"cmd/graticule/migrate", 7, 1},
 	{"cmd/graticule/demo", 7, 0},
 	{"cmd/graticule/shell", 7, 0},
+	{"cmd/graticule/cdc", 7, 1},
 	{"cmd/graticule/server", 7, 1},
 
 	{"internal/testing/difftest", 8, 3}, // programs that only check the others

@@ -75,6 +75,9 @@ func (a *administration) createDatabase(cmd *ast.CreateDatabase) (outcome, error
 	if err != nil {
 		return outcome{}, err
 	}
+	if d.Capture, err = a.createCapture(cmd.Options); err != nil {
+		return outcome{}, err
+	}
 	d.Language = cmd.Language
 	if seed != "" {
 		if err := a.fetchSeed(d, seed); err != nil {
@@ -128,10 +131,10 @@ func databaseOptions(e ast.Expr, params *graph.Map) (seed string, err error) {
 			}
 			seed = v.AsString()
 		default:
-			if policyOption(k) != "" {
+			if policyOption(k) != "" || isCaptureOption(k) {
 				continue
 			}
-			return "", status.New(status.ArgumentError, "22N04", "Could not create database with unrecognised option(s): '%s'. Expected 'existingData', 'seedURI', "+policyOptionNames+". Other ways of seeding and choosing a store format are not available.", k)
+			return "", status.New(status.ArgumentError, "22N04", "Could not create database with unrecognised option(s): '%s'. Expected 'existingData', 'seedURI', 'txLogEnrichment', "+policyOptionNames+". Other ways of seeding and choosing a store format are not available.", k)
 		}
 	}
 	return seed, nil
@@ -160,6 +163,10 @@ func (a *administration) alterDatabase(cmd *ast.AlterDatabase) (outcome, error) 
 	if err != nil {
 		return outcome{}, err
 	}
+	capture, cmd, err := a.alterCapture(d.Capture, cmd)
+	if err != nil {
+		return outcome{}, err
+	}
 	policy, err := a.alterPolicy(d.Policy, cmd.Options)
 	if err != nil {
 		return outcome{}, err
@@ -169,6 +176,7 @@ func (a *administration) alterDatabase(cmd *ast.AlterDatabase) (outcome, error) 
 		return outcome{}, err
 	}
 	x := *d
+	x.Capture = capture
 	if cmd.Topology != nil || len(cmd.Options) > 0 {
 		planned := x
 		planned.Policy, x.Policy, x.Displaced = policy, policy, nil

@@ -150,8 +150,9 @@ func (d *Draft) commit(ctx context.Context, c *commander) error {
 			err = d.propose(ctx, c.n, c.t)
 		}
 		if err == nil {
+			err = d.enforceCapture(ctx, c.n)
 			*d = Draft{}
-			return nil
+			return err
 		}
 		if !errors.Is(err, catalog.ErrChanged) {
 			return err

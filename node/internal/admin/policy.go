@@ -54,7 +54,7 @@ func (a *administration) alterPolicy(p catalog.Policy, options []ast.DatabaseOpt
 	for _, o := range options {
 		switch name := policyOption(o.Key); {
 		case name == "":
-			return p, invalidArgument("There is no option '%s' that could be altered. Expected %s.", o.Key, policyOptionNames)
+			return p, invalidArgument("There is no option '%s' that could be altered. Expected 'txLogEnrichment', %s.", o.Key, policyOptionNames)
 		case o.Value != nil:
 			given[name] = literal(o.Value, a.params)
 		case name == optionSurvive:
@@ -186,8 +186,9 @@ func (a *administration) policyTopology(t *ast.Topology, policy catalog.Policy, 
 }
 
 // shownOptions is the options column of SHOW DATABASES.
-func shownOptions(p catalog.Policy) graph.Value {
-	m := graph.NewMap(3)
+func shownOptions(d *catalog.Database) graph.Value {
+	m, p := graph.NewMap(4), d.Policy
+	showCapture(m, d.Capture)
 	if p.Survive != catalog.NoDomain {
 		m.Put(optionSurvive, graph.String(string(p.Survive)))
 	}

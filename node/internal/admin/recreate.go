@@ -80,6 +80,7 @@ func (a *administration) anew(name string, options *graph.Map) (*catalog.Databas
 			"Database '%s' cannot be recreated in the transaction that makes it. Commit it first.", old.Name)
 	}
 	d := &catalog.Database{ID: local.NewUUID(), Name: old.Name, Incarnation: uint64(time.Now().UnixNano()), Primaries: p, Secondaries: s, Language: old.Language, ReadOnly: old.ReadOnly, Policy: policy}
+	d.Capture = old.Capture
 	if staged := a.step.seeded; staged != nil && a.step.source == old.ID && a.step.stillHeld(a.ctx) {
 		d.ID, d.Incarnation = staged.ID, staged.Incarnation
 		return d, a.placeAround(d, staged.Seeder)

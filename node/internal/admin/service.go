@@ -52,6 +52,7 @@ type System interface {
 // Replicas is the part of replica.Set that this package calls.
 type Replicas interface {
 	ChecksumOf(ctx context.Context, server string, database string, want replica.ChecksumRequest) (sum string, err error)
+	EnforceCapture(ctx context.Context, def *catalog.Database) error
 	FetchSeed(ctx context.Context, s *catalog.State, d *catalog.Database, uri string, limits seedsource.Limits) error
 	HaltSecondary(name string, on bool) ([][]graph.Value, error)
 	Hold(

@@ -174,7 +174,7 @@ func (c *commander) copies(state *catalog.State, d *catalog.Database, st map[str
 		rows = append(rows, []graph.Value{
 			graph.String(d.Name), graph.String(kind), graph.Strings(state.AliasesOf(d.Name)), graph.String(access), graph.String(d.ID), graph.String(h), address, role, graph.Bool(cs.Leader), graph.String(requested), graph.String(current), graph.String(message),
 			graph.Int(online["primary"]), graph.Int(online["secondary"]), graph.Int(int64(d.Primaries)), graph.Int(int64(d.Secondaries)),
-			instant(d.Created), instant(d.Started), instant(d.Stopped), store, last, lag, graph.List(nil), graph.String(language), shownOptions(d.Policy),
+			instant(d.Created), instant(d.Started), instant(d.Stopped), store, last, lag, graph.List(nil), graph.String(language), shownOptions(d),
 		})
 	}
 	return rows

@@ -42,6 +42,7 @@ var codes = []struct {
 	{"format-level", replication.ErrFormatLevel, "the cluster's format level is too low"},
 	{"server-outdated", catalog.ErrServerOutdated, ""},
 	{"newer-format", replication.ErrNewer, ""},
+	{"undescribed", commit.ErrUndescribed, ""}, // from level 3
 }
 
 // Encode returns the code and the message to send at a format level. The code is "" if there is none.

@@ -14,6 +14,10 @@ import (
 func TestGoldenRefusals(t *testing.T) {
 	var all []golden.Bytes
 	for _, c := range codes {
+		if c.code == "undescribed" {
+			golden.Check(t, "undescribed.golden", golden.Bytes{Name: c.code, Data: EncodeRefusal(c.err, replication.Level3)})
+			continue
+		}
 		for _, level := range []replication.FormatLevel{replication.Level1, replication.Level2} {
 			answer := EncodeRefusal(&remote{c.err, "in other words"}, level)
 			all = append(all, golden.Bytes{Name: fmt.Sprintf("%s-%d", c.code, level), Data: answer})

@@ -185,6 +185,7 @@ func (n *Set) openDatabase(ctx context.Context, def catalog.Database, role strin
 		d.Group.RenewSnapshot()
 	}
 	d.Door = commit.NewDoor(d.Group, store, time.Now, n.Traces)
+	d.Door.FollowCapture(d.wantedCapture)
 	d.wg.Go(func() { d.tendDamage(ctx) })
 	d.wg.Add(1)
 	go func() {

@@ -36,6 +36,7 @@ func (n *Set) Register(ops peer.Operations) {
 	ops.Handle("reopen", peerauth.Members, n.opReopenReplica)
 	ops.Handle("mark-checksum", peerauth.Members, n.opMarkChecksum)
 	ops.Handle("checksum", peerauth.Members, n.opChecksum)
+	ops.Handle("capture", peerauth.Members, n.opCapture)
 
 	// Transactions.
 	ops.Handle("current", peerauth.Members, n.opReadIndex)

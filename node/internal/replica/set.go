@@ -90,4 +90,5 @@ type Dynamic struct {
 	LeaderTag       func(database string) string
 	MaxLag          time.Duration
 	LeadersStay     bool
+	ChangeRetention graphstore.ChangeRetention
 }

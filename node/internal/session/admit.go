@@ -17,6 +17,9 @@ func (r *result) runLocal() (txn.Result, error) {
 	if s.Command() != nil || s.ServerScoped() { // operators must get through an overload
 		return t.local.Run(*s)
 	}
+	if err := t.awaitChanges(s); err != nil {
+		return nil, err
+	}
 	r.ticket = admission.Ticket{}
 	s.Scheduler = &r.ticket
 	err := r.ticket.Admit(t.scope.Context, &t.session.m.Admission, admission.Request{

@@ -41,10 +41,14 @@ func (t *transaction) Forward(s txn.Statement) (txn.ForwardReply, error) {
 	if t.pinned || s.Profiled() || gds.NeedsOf(s.Calls(), nil).Any() {
 		return txn.ForwardReply{}, txn.ErrNotForwarded
 	}
-	f, err := t.askLeader(graph.List([]graph.Value{
+	fields := []graph.Value{
 		graph.String(s.Text), graph.MapOf(s.Params), graph.String(t.record.MetadataText(txn.IdempotencyKey)),
 		graph.String(t.Actor()),
-	}))
+	}
+	if t.replica.Store.Capture().On() {
+		fields = append(fields, graph.Bytes(t.scope.Describe()))
+	}
+	f, err := t.askLeader(graph.List(fields))
 	if err != nil {
 		return txn.ForwardReply{}, err
 	}
@@ -118,6 +122,10 @@ func (m *Manager) RunFor(ctx context.Context, req peer.Request) (any, error) {
 	}
 	in := packstream.Decoder{B: req.Payload, UTC: true, Servers: true}
 	fields := in.Value().AsList() // text, parameters, idempotency key and, from all but the first servers, the user
+	var description []byte        // follows them while changes are captured
+	if len(fields) == 5 && fields[4].Kind() == graph.KindBytes {
+		fields, description = fields[:4], fields[4].AsBytes()
+	}
 	if in.Err != nil || len(fields) < 3 || len(fields) > 4 ||
 		fields[0].Kind() != graph.KindString || fields[1].Kind() != graph.KindMap || fields[2].Kind() != graph.KindString {
 		return nil, errors.New("the statement cannot be read")
@@ -136,9 +144,9 @@ func (m *Manager) RunFor(ctx context.Context, req peer.Request) (any, error) {
 		}
 		s.principal = auth.PrincipalOf(user)
 	}
-	f, err := s.runForwarded(ctx, cfg, fields[0].AsString(), fields[1].AsMap())
+	f, err := s.runForwarded(ctx, cfg, fields[0].AsString(), fields[1].AsMap(), description)
 	switch {
-	case contention.CauseOf(err).Retryable(), errors.Is(err, txn.ErrLargeReply):
+	case contention.CauseOf(err).Retryable(), errors.Is(err, txn.ErrLargeReply), errors.Is(err, commit.ErrUndescribed):
 		return Forwarded{Conflict: true}, nil
 	case errors.Is(err, commit.ErrOutcomeUnknown): // whatever it wraps
 		return Forwarded{Failure: failure.Of(err)}, nil
@@ -150,8 +158,11 @@ func (m *Manager) RunFor(ctx context.Context, req peer.Request) (any, error) {
 	return f, nil
 }
 
-func (s *session) runForwarded(ctx context.Context, cfg bolt.TxConfig, text string, params *graph.Map) (Forwarded, error) {
+func (s *session) runForwarded(
+	ctx context.Context, cfg bolt.TxConfig, text string, params *graph.Map, description []byte,
+) (Forwarded, error) {
 	t := s.newTransaction(ctx, cfg, txn.AutoCommit)
+	t.description = description
 	r, err := t.Run(ctx, text, params)
 	if err != nil {
 		return Forwarded{}, err

@@ -96,6 +96,7 @@ func (t *transaction) attach(r *replica.Replica) error {
 	t.scope.Memory.Close() // what statements about the server have left belongs to the server's pool
 	t.scope.Memory.Pool = h.memory
 	t.replica, t.hosted, t.local = r, h, txn.NewLocal(&t.scope, &h.Database)
+	t.local.Description = t.description
 	return nil
 }
 

@@ -2,6 +2,7 @@ package session
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"graticule/bolt"
@@ -32,6 +33,9 @@ type transaction struct {
 	draft       *admin.Draft      // nil for an auto-commit statement
 	statements  statementType     // what it has run so far
 	version     int               // of the language of the last statement
+
+	description []byte      // see txn.Local.Description
+	toldCurrent atomic.Bool // see cdc.Reader
 }
 
 func (s *session) newTransaction(ctx context.Context, cfg bolt.TxConfig, mode txn.Mode) *transaction {

@@ -87,8 +87,16 @@ func (t *Local) commitAttempt(ctx context.Context) error {
 
 // send commits c. It waits for the reservations of others for as long as the transaction may run.
 func (t *Local) send(ctx context.Context, c *graphstore.Commit) (commit.Applied, error) {
-	for {
+	for describe := t.captures(); ; {
+		if describe {
+			if err := t.describe(c); err != nil {
+				return commit.Applied{}, err
+			}
+		}
 		applied, err := t.db.Replica.CommitTx(ctx, c)
+		if describe = errors.Is(err, commit.ErrUndescribed) && !c.Described(); describe {
+			continue
+		}
 		if !errors.Is(err, commit.ErrReserved) {
 			return applied, err
 		}

@@ -17,6 +17,8 @@ import (
 type Local struct {
 	*Scope
 	db *Database
+	// Description is the encoded cdc.Description of an update that another server has forwarded, or nil.
+	Description []byte
 
 	// The current attempt.
 	store    *graphstore.Tx // nil until a statement needs it
@@ -25,6 +27,7 @@ type Local struct {
 	attempt  time.Time      // when a writable snapshot was taken
 	overtake bool           // it began with a reservation, and waits for no lock
 	read     leaderRead
+	batched  bool // it has the updates of other transactions too
 
 	// What outlasts an attempt.
 	history   history

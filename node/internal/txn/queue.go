@@ -94,6 +94,9 @@ func (j *job) alone() bool {
 	if j.withdrawn { // its client owns the transaction again
 		return false
 	}
+	if j.tx.captures() { // each has its own events and metadata
+		return true
+	}
 	kind := j.statement.Kind()
 	return j.tx.idempotencyKey() != "" || j.tx.contender.Bulk() || kind == cypher.Schema || kind == cypher.Admin
 }
