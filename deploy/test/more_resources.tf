@@ -10,6 +10,15 @@ resource "graticule_database" "local" {
   deletion_protection    = false
 }
 
+resource "graticule_composite_database" "mall" {
+  name = "mall"
+}
+
+resource "graticule_alias" "constituent" {
+  name     = "${graticule_composite_database.mall.name}.orders"
+  database = graticule_database.orders.name
+}
+
 resource "graticule_index" "text" {
   database   = graticule_database.orders.name
   name       = "it's `odd` \\u0060"

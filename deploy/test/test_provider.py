@@ -13,6 +13,8 @@ IMPORT_IDS = {
     "graticule_database.orders": "orders",
     "graticule_database.local": "eu-only",
     "graticule_alias.shop": "shop",
+    "graticule_composite_database.mall": "mall",
+    "graticule_alias.constituent": "mall.orders",
     "graticule_role.support": "support",
     "graticule_user.clerk": "clerk",
     "graticule_grant.access": "support:GRANT ACCESS ON DATABASE orders",
@@ -28,6 +30,8 @@ DRIFT = {
     "graticule_database.orders": ("system", "ALTER DATABASE orders SET OPTION survive 'region'"),
     "graticule_database.local": ("system", "ALTER DATABASE `eu-only` SET ACCESS READ WRITE"),
     "graticule_alias.shop": ("system", "ALTER ALIAS shop SET DATABASE TARGET neo4j"),
+    "graticule_composite_database.mall": ("system", "DROP COMPOSITE DATABASE mall CASCADE ALIASES"),
+    "graticule_alias.constituent": ("system", "DROP ALIAS mall.orders IF EXISTS FOR DATABASE"),
     "graticule_user.clerk": ("system", "GRANT ROLE admin TO clerk"),
     "graticule_grant.read": ("system", "REVOKE MATCH {*} ON GRAPH orders NODES * FROM support"),
     "graticule_index.order_placed": ("orders", "DROP INDEX order_placed"),
@@ -60,6 +64,8 @@ def test_resources(tool, tmp_path):
         assert rows(admin, "SHOW PRIVILEGES") == privileges, "a plan must change nothing"
         tf("apply")
         eventually(lambda: cards(uri, "first secret") == [[1, None]])
+
+        assert rows(admin, "SHOW DATABASE mall YIELD constituents LIMIT 1") == [[["mall.orders"]]]
 
         state.unlink()
         imports = tf.path / "imports.tf"

@@ -41,6 +41,7 @@ var actions = []action{
 	{"drop", (*operator).createAndDrop},
 	{"recreate", (*operator).recreate},
 	{"restore", (*operator).backUpAndRestore},
+	{"composite", (*operator).composite},
 	{"flip", damageWith(flipBit)},
 	{"cut", damageWith(cutFile)},
 	{"remove", damageWith(removeFile)},

@@ -30,6 +30,7 @@ func Command() *cobra.Command {
 	f.IntVar(&o.Cluster, "cluster-port", 6000, "first cluster port (UDP)")
 	f.StringVar(&o.LogLevel, "log-level", "info", "what the servers log into the data folder: debug, info, warn or error")
 	f.BoolVar(&o.Spares, "spares", false, "add an empty server to each region, which replaces one that stays down for 15 s")
+	f.BoolVar(&o.Shards, "shards", false, "run three servers per region, with customers homed in each and a composite database over them")
 	f.BoolVar(&o.Sample, "sample", false, "load a sample graph and send light traffic from each region")
 	for verb, text := range map[string]string{
 		"kill": "Kill a server of the running demo as a crash would", "pause": "Freeze a server of the running demo",

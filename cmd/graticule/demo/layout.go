@@ -16,16 +16,18 @@ type Layout struct {
 	Bolt, HTTP, Cluster   int             // first ports
 	DataDir, Secret, Auth string
 	LogLevel              string // of the servers, "" for their default
+	Shards                bool   // gives each region three servers that can hold primaries
 	Spares                bool   // adds an empty server to each region
 }
 
 // Server is one server of the layout.
 type Server struct {
-	Name, Region, Mode  string // Mode is PRIMARY, SECONDARY, or NONE for a spare
+	Name, Region, Mode  string // Mode is PRIMARY, SECONDARY, or NONE for a server that takes either role
 	Bolt, HTTP, Cluster string // addresses
 }
 
-// Servers lists the servers: the primary, then the secondary of each region; spares come last.
+// Servers lists the servers: the primary, then the secondary of each region; with Shards, each region's third
+// server follows; spares come last.
 func (l Layout) Servers() []Server {
 	var out []Server
 	add := func(region string, number int, mode string) {
@@ -37,14 +39,30 @@ func (l Layout) Servers() []Server {
 	}
 	for _, region := range l.Regions {
 		add(region, 1, "PRIMARY")
-		add(region, 2, "SECONDARY")
+		if l.Shards {
+			add(region, 2, "NONE")
+		} else {
+			add(region, 2, "SECONDARY")
+		}
 	}
+	last := l.perRegion()
 	if l.Spares {
+		last++
+	}
+	for number := 3; number <= last; number++ {
 		for _, region := range l.Regions {
-			add(region, 3, "NONE")
+			add(region, number, "NONE")
 		}
 	}
 	return out
+}
+
+// perRegion is the number of servers in a region, without its spare.
+func (l Layout) perRegion() int {
+	if l.Shards {
+		return 3
+	}
+	return 2
 }
 
 // Between gives the emulated round trip between two regions.
@@ -99,6 +117,9 @@ func (l Layout) args(s Server) []string {
 		"--set", "initial.dbms.automatically_enable_free_servers=true",
 		"--set", "dbms.cluster.self_healing.grace_period=15s",
 		"--set", "server.cluster.emulated_round_trips=" + strings.Join(delays, ","),
+	}
+	if l.Shards {
+		args = append(args, "--set", "server.zone="+s.Name)
 	}
 	if l.LogLevel != "" {
 		args = append(args, "--log-level", l.LogLevel)

@@ -24,6 +24,7 @@ type Options struct {
 	Bolt, HTTP, Cluster                       int
 	Sample                                    bool // load a sample graph and send light traffic
 	Spares                                    bool // add an empty server to each region
+	Shards                                    bool // three servers in each region, and a composite database over regional shards
 }
 
 const (
@@ -65,7 +66,7 @@ func Run(ctx context.Context, o Options, out io.Writer) error {
 	fmt.Fprintf(out, "Starting %d servers in %d regions (data in %s)\n", len(layout.Servers()), len(layout.Regions), layout.DataDir)
 	go serveControl(control, c)
 	// Spares start once the database is placed, so that they stay empty.
-	for wave := range slices.Chunk(layout.Servers(), 2*len(layout.Regions)) {
+	for wave := range slices.Chunk(layout.Servers(), layout.perRegion()*len(layout.Regions)) {
 		for _, s := range wave {
 			if err := c.start(s.Name); err != nil {
 				return err
@@ -76,6 +77,11 @@ func Run(ctx context.Context, o Options, out io.Writer) error {
 				return err
 			}
 			fmt.Fprintf(out, "  %-16s ready after %.1f s\n", s.Name, time.Since(began).Seconds())
+		}
+		if o.Shards && wave[0] == layout.Servers()[0] {
+			if err := createShards(ctx, layout, o.Password); err != nil {
+				return err
+			}
 		}
 	}
 	if o.Sample {
@@ -91,7 +97,7 @@ func Run(ctx context.Context, o Options, out io.Writer) error {
 }
 
 func (o Options) layout() (Layout, error) {
-	l := Layout{Regions: splitNames(o.Regions), Bolt: o.Bolt, HTTP: o.HTTP, Cluster: o.Cluster, DataDir: o.DataDir, Auth: "neo4j/" + o.Password, LogLevel: o.LogLevel, Spares: o.Spares}
+	l := Layout{Regions: splitNames(o.Regions), Bolt: o.Bolt, HTTP: o.HTTP, Cluster: o.Cluster, DataDir: o.DataDir, Auth: "neo4j/" + o.Password, LogLevel: o.LogLevel, Spares: o.Spares, Shards: o.Shards}
 	if len(l.Regions) < 1 || len(l.Regions) > 11 {
 		return l, fmt.Errorf("%d regions: want 1 to 11", len(l.Regions))
 	}
@@ -193,9 +199,18 @@ func printTable(out io.Writer, l Layout, password string) {
 	servers := l.Servers()
 	w := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
 	fmt.Fprintf(w, "\nSERVER\tREGION\tROLE\tBOLT\tHTTP\tRTT TO %s\n", strings.ToUpper(l.Regions[0]))
-	for _, s := range servers {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%v\n", s.Name, s.Region, strings.ToLower(strings.Replace(s.Mode, "NONE", "spare", 1)), s.Bolt, s.HTTP, l.Between(l.Regions[0], s.Region))
+	for i, s := range servers {
+		role := strings.ToLower(s.Mode)
+		if i >= l.perRegion()*len(l.Regions) {
+			role = "spare"
+		} else if l.Shards {
+			role = "shard"
+		}
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%v\n", s.Name, s.Region, role, s.Bolt, s.HTTP, l.Between(l.Regions[0], s.Region))
 	}
 	w.Flush()
+	if l.Shards {
+		printShardHints(out, l)
+	}
 	printHints(out, l, password)
 }

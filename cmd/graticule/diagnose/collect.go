@@ -21,7 +21,7 @@ const fileMax = 64 << 20
 var statements = map[string]string{
 	"servers": "SHOW SERVERS YIELD serverId, name, address, httpAddress, httpsAddress, state, health, hosting, " +
 		"requestedHosting, tags, modeConstraint, version, region, zone",
-	"databases": "SHOW DATABASES YIELD name, serverID, address, access, role, writer, requestedStatus, currentStatus, " +
+	"databases": "SHOW DATABASES YIELD name, type, serverID, address, access, role, writer, requestedStatus, currentStatus, " +
 		"currentPrimariesCount, currentSecondariesCount, requestedPrimariesCount, requestedSecondariesCount, " +
 		"lastCommittedTxn, replicationLag",
 	"events":        "CALL dbms.cluster.events()",

@@ -120,6 +120,9 @@ func (f *findings) backups(c *cluster) {
 	})
 	for _, row := range c.tables["databases"] {
 		name := row.Text("name")
+		if row.Text("type") == "composite" { // it is in the backup of system
+			continue
+		}
 		at, reported := newest[name]
 		if (reported || known && name != "system") && row.Text("requestedStatus") == "online" && c.taken.Sub(at) > backupAgeMax {
 			f.add(warning, "Run `graticule backup --all`, and schedule it or repair its job.",

@@ -9,6 +9,8 @@ export interface Session {
   version: string;
   home: string;
   databases: string[];
+  /** The constituents of those databases that are composite. */
+  composites: Record<string, string[]>;
   /** Empty without the SHOW SERVERS privilege. */
   servers: Server[];
 }

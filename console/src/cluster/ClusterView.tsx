@@ -3,6 +3,7 @@ import { api, type Session } from "../api/console";
 import { clock, distinct, duration, plural, regionName } from "../ui/format";
 import { usePoll } from "../ui/hooks";
 import { Badge, Card, Empty, Listing, named, Notice, Region, Select, Stat, Table } from "../ui/widgets";
+import { Constituents, constituentsOf, Health, isComposite } from "./Composite";
 import {
   loadEvents,
   loadReplicas,
@@ -48,9 +49,21 @@ export function ClusterView({ session }: { session: Session }) {
             replicas: databases.get(name) ?? [],
             survival: survival.find((s) => s.database === name),
           });
+          const selected = databases.get(database) ?? [];
+          const regionsOf = (replicas: Replica[]) =>
+            distinct(servers.filter((s) => replicas.some((r) => r.serverID === s.id)).map((s) => regionName(s.region)));
           return (
             <>
-              {privileged && <Overview {...about(database)} />}
+              {isComposite(selected) ? (
+                <Constituents
+                  name={database}
+                  constituents={constituentsOf(selected[0]!, all)}
+                  regionsOf={(replicas) => regionsOf(replicas).join(", ")}
+                  onSelect={setDatabase}
+                />
+              ) : (
+                privileged && <Overview {...about(database)} />
+              )}
               <Card title="Databases">
                 <Table columns={["Name", "Status", "Leader", "Primaries", "Secondaries", "Survives"]}>
                   {[...databases.keys()].map((name) => (
@@ -112,19 +125,8 @@ function Overview({ name, servers, replicas, survival }: DatabaseProps) {
   );
 }
 
-function Health({ replicas }: { replicas: Replica[] }) {
-  if (replicas.every((r) => r.requestedStatus === "offline")) return <Badge>Stopped</Badge>;
-  if (!replicas.some((r) => r.writer)) return <Badge tone="bad">No leader</Badge>;
-  return replicas.every((r) => r.currentStatus === "online") ? (
-    <Badge tone="good">Online</Badge>
-  ) : (
-    <Badge tone="warn">Degraded</Badge>
-  );
-}
-
-function DatabaseRow({ name, servers, replicas, survival, onSelect }: DatabaseProps & { onSelect: () => void }) {
-  const leader = leaderOf(replicas, servers),
-    counts = replicas[0]!;
+function DatabaseRow({ onSelect, ...placement }: DatabaseProps & { onSelect: () => void }) {
+  const { name, replicas } = placement;
   return (
     <tr>
       <td>
@@ -135,6 +137,20 @@ function DatabaseRow({ name, servers, replicas, survival, onSelect }: DatabasePr
       <td>
         <Health replicas={replicas} />
       </td>
+      {isComposite(replicas) ? (
+        <td colSpan={4}>Composite of {plural(replicas[0]!.constituents.length, "database")}</td>
+      ) : (
+        <Placement {...placement} />
+      )}
+    </tr>
+  );
+}
+
+function Placement({ servers, replicas, survival }: DatabaseProps) {
+  const leader = leaderOf(replicas, servers),
+    counts = replicas[0]!;
+  return (
+    <>
       <td>
         {leader ? (
           <Region name={leader.region}>{leader.name}</Region>
@@ -158,7 +174,7 @@ function DatabaseRow({ name, servers, replicas, survival, onSelect }: DatabasePr
         )}{" "}
         <small>{survival?.reason}</small>
       </td>
-    </tr>
+    </>
   );
 }
 

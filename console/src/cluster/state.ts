@@ -8,6 +8,9 @@ export interface Server extends Member {
 /** A row of SHOW DATABASES. */
 export interface Replica {
   name: string;
+  type: string;
+  aliases: string[];
+  constituents: string[];
   serverID: string;
   address: string | null;
   role: string;

@@ -57,7 +57,8 @@ export function QueryView({ session, onSystemUpdate }: { session: Session; onSys
   const [runs, setRuns] = useState<Run[]>([]);
   const [problem, setProblem] = useState<Problem>();
   const history = useHistory(session.user);
-  const schema = usePoll(() => loadSchema(database), 0, database);
+  const constituents = Object.hasOwn(session.composites, database) ? session.composites[database] : undefined;
+  const schema = usePoll(() => loadSchema(database, !!constituents), 0, database);
   const entered = parseParameters(parameterText);
   const parameters = { ...entered, ...assigned };
   const names = entered && Object.keys(parameters);
@@ -195,6 +196,7 @@ export function QueryView({ session, onSystemUpdate }: { session: Session; onSys
         {!runs.length && <Welcome onPick={setScript} />}
       </div>
       <Sidebar
+        constituents={constituents}
         schema={schema}
         history={history.entries}
         onRun={loadAndRun}

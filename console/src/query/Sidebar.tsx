@@ -10,13 +10,15 @@ import type { Named, Schema } from "./schema";
 
 interface Props {
   schema: Polled<Schema>;
+  /** Set for a composite database. */
+  constituents?: string[];
   history: string[];
   onRun: (statement: string) => void;
   onRecall: (statement: string) => void;
   onClearHistory: () => void;
 }
 
-export function Sidebar({ schema, history, onRun, onRecall, onClearHistory }: Props) {
+export function Sidebar({ schema, constituents, history, onRun, onRecall, onClearHistory }: Props) {
   return (
     <aside class="sidebar">
       <header class="row">
@@ -24,18 +26,28 @@ export function Sidebar({ schema, history, onRun, onRecall, onClearHistory }: Pr
         <IconButton icon={RefreshCw} label="Reload the schema" onClick={schema.refresh} />
       </header>
       {schema.error && <Notice>{schema.error.message}</Notice>}
-      <Names
-        title="Labels"
-        names={schema.data?.labels}
-        colored
-        onPick={(label) => onRun(`MATCH (n:${label}) RETURN n LIMIT 100`)}
-      />
-      <Names
-        title="Relationship types"
-        names={schema.data?.types}
-        onPick={(type) => onRun(`MATCH p = ()-[:${type}]->() RETURN p LIMIT 100`)}
-      />
-      <Names title="Property keys" names={schema.data?.keys} onPick={(key) => onRun(valuesOf(key))} />
+      {constituents ? (
+        <Names
+          title="Constituents"
+          names={constituents.map((name) => ({ name }))}
+          onPick={(graph) => onRun(`USE ${graph} MATCH (n) RETURN n LIMIT 100`)}
+        />
+      ) : (
+        <>
+          <Names
+            title="Labels"
+            names={schema.data?.labels}
+            colored
+            onPick={(label) => onRun(`MATCH (n:${label}) RETURN n LIMIT 100`)}
+          />
+          <Names
+            title="Relationship types"
+            names={schema.data?.types}
+            onPick={(type) => onRun(`MATCH p = ()-[:${type}]->() RETURN p LIMIT 100`)}
+          />
+          <Names title="Property keys" names={schema.data?.keys} onPick={(key) => onRun(valuesOf(key))} />
+        </>
+      )}
       <header class="row">
         <h2 class="grow">History</h2>
         <IconButton icon={Trash2} label="Clear the history" onClick={onClearHistory} />

@@ -8,9 +8,10 @@ export interface Named {
 
 export type Schema = Record<"labels" | "types" | "keys" | "procedures" | "functions", Named[]>;
 
-/** Loads the names that the user may see in a database. */
-export async function loadSchema(database: string): Promise<Schema> {
+/** Loads the names that the user may see in a database. A composite has no graph to ask. */
+export async function loadSchema(database: string, composite: boolean): Promise<Schema> {
   async function list(statement: string): Promise<Named[]> {
+    if (composite) return [];
     if (database === "system" && statement.startsWith("CALL")) return [];
     try {
       return (await readRecords<Named>(database, statement)).sort((a, b) => a.name.localeCompare(b.name));

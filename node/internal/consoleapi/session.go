@@ -2,6 +2,7 @@ package consoleapi
 
 import (
 	"cmp"
+	"maps"
 	"net/http"
 	"slices"
 
@@ -17,6 +18,9 @@ type sessionInfo struct {
 	Home      string       `json:"home"`
 	Databases []string     `json:"databases"`
 	Servers   []serverInfo `json:"servers"`
+
+	// Composites has the constituents that the user may enter, for those of Databases that are composite.
+	Composites map[string][]string `json:"composites"`
 }
 
 type serverInfo struct {
@@ -43,15 +47,34 @@ func (s *Service) Session(_ *http.Request, g *auth.Grants) (any, error) {
 			info.Databases = append(info.Databases, d.Name)
 		}
 	}
+	info.Composites = visibleComposites(state, g)
+	info.Databases = slices.AppendSeq(info.Databases, maps.Keys(info.Composites))
+	slices.Sort(info.Databases)
 	info.Databases = append(info.Databases, "system")
 	info.Home = info.Databases[0]
-	if home := state.Find(cmp.Or(user.Home, state.Default)); home != nil && g.Enter(home) == nil {
+	if home := state.Resolve(cmp.Or(user.Home, state.Default)); home != nil && g.Enter(home) == nil {
 		info.Home = home.Name
 	}
 	if g.DBMS("show_server") == nil {
 		info.Servers = s.describeServers(state.Roster())
 	}
 	return info, nil
+}
+
+func visibleComposites(state *catalog.State, g *auth.Grants) map[string][]string {
+	out := map[string][]string{}
+	for _, c := range state.Composites {
+		if g.Enter(c.Definition()) != nil {
+			continue
+		}
+		out[c.Name] = []string{}
+		for _, alias := range state.Constituents(c.Name) {
+			if d := state.Database(alias.Target); d != nil && g.Enter(d) == nil {
+				out[c.Name] = append(out[c.Name], alias.Name)
+			}
+		}
+	}
+	return out
 }
 
 func (s *Service) describeServers(roster []*catalog.Server) []serverInfo {

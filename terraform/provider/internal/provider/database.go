@@ -110,7 +110,7 @@ func (d *database) create(ctx context.Context, c *client) error {
 }
 
 func (d *database) read(ctx context.Context, c *client) error {
-	r, err := c.find(ctx, systemDatabase, "SHOW DATABASES YIELD * WHERE name = $name", d.Name)
+	r, err := c.find(ctx, systemDatabase, "SHOW DATABASES YIELD * WHERE name = $name AND type <> 'composite'", d.Name)
 	if err != nil {
 		return err
 	}

@@ -28,12 +28,13 @@ func newServers() datasource.DataSource {
 func newDatabases() datasource.DataSource {
 	return &listing{
 		name: "databases",
-		statement: `SHOW DATABASES YIELD * RETURN name, aliases, access, requestedStatus AS status,
+		statement: `SHOW DATABASES YIELD * RETURN name, type, aliases, constituents, access, requestedStatus AS status,
 			requestedPrimariesCount AS primaries, requestedSecondariesCount AS secondaries,
 			collect(address) AS addresses ORDER BY name`,
 		columns: map[string]attr.Type{
 			"name": types.StringType, "aliases": stringList, "access": types.StringType, "status": types.StringType,
 			"primaries": types.Int64Type, "secondaries": types.Int64Type, "addresses": stringList,
+			"type": types.StringType, "constituents": stringList,
 		},
 	}
 }

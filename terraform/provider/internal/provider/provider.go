@@ -58,7 +58,7 @@ func (graticule) Configure(ctx context.Context, req provider.ConfigureRequest, r
 
 func (graticule) Resources(context.Context) []func() resource.Resource {
 	return []func() resource.Resource{
-		newResource[database]("database"), newResource[alias]("alias"),
+		newResource[database]("database"), newResource[composite]("composite_database"), newResource[alias]("alias"),
 		newResource[user]("user"), newResource[role]("role"), newResource[grant]("grant"),
 		newResource[index]("index"), newResource[constraint]("constraint"),
 	}
