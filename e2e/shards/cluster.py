@@ -1,0 +1,124 @@
+"""A cluster of server processes in several regions on the loopback address, without logins. Linux only.
+
+GRATICULE names the program (./bin/graticule), and CLUSTER_PORT the first of three ports per server (23000).
+"""
+import logging
+import os
+import pathlib
+import signal
+import subprocess
+import tempfile
+import time
+import urllib.request
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any
+
+from neo4j import Driver, GraphDatabase
+
+PORT = int(os.environ.get("CLUSTER_PORT", "23000"))
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+BINARY = os.environ.get("GRATICULE", str(ROOT / "bin" / "graticule"))
+
+logging.getLogger("neo4j").setLevel(logging.CRITICAL)
+
+
+@dataclass
+class Server:
+    name: str
+    region: str
+    port: int  # Bolt; HTTP and the cluster port follow
+    folder: pathlib.Path
+    process: subprocess.Popen[bytes] | None = None
+
+    def address(self, offset: int = 0) -> str:
+        return f"127.0.0.1:{self.port + offset}"
+
+    def proc(self, name: str) -> str:
+        assert self.process
+        return pathlib.Path(f"/proc/{self.process.pid}/{name}").read_text()
+
+    def cpu_seconds(self) -> float:
+        return sum(map(int, self.proc("stat").rsplit(")", 1)[1].split()[11:13])) / os.sysconf("SC_CLK_TCK")
+
+    def resident_mib(self) -> float:
+        return int(self.proc("statm").split()[1]) * os.sysconf("SC_PAGESIZE") / 2**20
+
+    def ready(self) -> bool:
+        try:
+            with urllib.request.urlopen(f"http://{self.address(1)}/ready", timeout=1) as answer:
+                return bool(answer.status == 200)
+        except OSError:
+            return False
+
+    def driver(self, scheme: str = "neo4j") -> Driver:
+        return GraphDatabase.driver(f"{scheme}://{self.address()}")
+
+
+def wait_until(what: str, condition: Callable[[], object], seconds: float = 120) -> None:
+    deadline = time.monotonic() + seconds
+    while not condition():
+        if time.monotonic() > deadline:
+            raise TimeoutError(f"not within {seconds} s: {what}")
+        time.sleep(0.1)
+
+
+def rows(driver: Driver, database: str, query: str, **parameters: Any) -> list[tuple[Any, ...]]:
+    return [tuple(r) for r in driver.execute_query(query, parameters, database_=database).records]
+
+
+class Cluster:
+    """Runs while its block does. rtt_ms is the emulated round trip between any two regions."""
+
+    def __init__(self, regions: dict[str, int], rtt_ms: int = 0, settings: dict[str, str] | None = None) -> None:
+        self.folder = tempfile.TemporaryDirectory(prefix="graticule-shards-")
+        self.rtt_ms, self.settings = rtt_ms, settings or {}
+        places = [(f"{region}-{n + 1}", region) for region, count in regions.items() for n in range(count)]
+        self.servers = [
+            Server(name, region, PORT + 3 * i, pathlib.Path(self.folder.name, name))
+            for i, (name, region) in enumerate(places)
+        ]
+
+    def __enter__(self) -> "Cluster":
+        try:
+            for server in self.servers:
+                self.start(server)
+            wait_until("all servers are ready", lambda: all(s.ready() for s in self.servers))
+        except BaseException as error:
+            self.__exit__(type(error))
+            raise
+        return self
+
+    def __exit__(self, failure: type[BaseException] | None, *_: object) -> None:
+        for server in self.servers:
+            self.kill(server)
+            if failure:
+                print(f"--- {server.name}\n{self.log(server).read_text()[-1500:]}")
+        self.folder.cleanup()
+
+    def log(self, server: Server) -> pathlib.Path:
+        return pathlib.Path(self.folder.name, f"{server.name}.log")
+
+    def start(self, server: Server) -> None:
+        far = [s for s in self.servers if s.region != server.region and self.rtt_ms]
+        settings = {
+            "server.name": server.name,
+            "server.region": server.region,
+            "server.zone": server.name,
+            "server.bolt.listen_address": server.address(),
+            "server.http.listen_address": server.address(1),
+            "server.cluster.listen_address": server.address(2),
+            "server.cluster.emulated_round_trips": ",".join(f"{s.address(2)}={self.rtt_ms}ms" for s in far),
+            "dbms.cluster.endpoints": ",".join(s.address(2) for s in self.servers[:3]),
+            "dbms.security.auth_enabled": "false",
+            "initial.dbms.automatically_enable_free_servers": "true",
+        } | self.settings
+        command = [BINARY, "server", "--data", str(server.folder), *(f"--set={k}={v}" for k, v in settings.items())]
+        with self.log(server).open("a") as log:
+            server.process = subprocess.Popen(command, stdout=log, stderr=subprocess.STDOUT)
+
+    def kill(self, server: Server) -> None:
+        if server.process:
+            server.process.send_signal(signal.SIGKILL)
+            server.process.wait()
+            server.process = None
