@@ -1,5 +1,7 @@
 package graphstore
 
+import "graticule/graph"
+
 // Snapshot returns a value that is equal for transactions that read the same state, or nil if this one may write.
 func (tx *Tx) Snapshot() any {
 	if tx.cfg.Write {
@@ -7,3 +9,9 @@ func (tx *Tx) Snapshot() any {
 	}
 	return tx.state
 }
+
+// NodeCreated reports whether this transaction created the node.
+func (tx *Tx) NodeCreated(id graph.NodeID) bool { return tx.createdNodes.has(id) }
+
+// RelCreated reports whether this transaction created the relationship.
+func (tx *Tx) RelCreated(id graph.RelID) bool { return tx.createdRels.has(id) }

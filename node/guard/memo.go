@@ -1,6 +1,7 @@
 package guard
 
 import (
+	"math"
 	"sync"
 	"sync/atomic"
 	"weak"
@@ -64,32 +65,46 @@ func loadOrMake[T any](p *atomic.Pointer[T]) *T {
 	return p.Load()
 }
 
-// word returns where the verdict on an id is, or nil.
-func (t *table) word(id uint64) *atomic.Uint32 {
-	if t == nil || id >= fanout*fanout*pageIDs {
-		return nil
-	}
-	if d := t[id/(fanout*pageIDs)].Load(); d != nil {
-		if p := d[id/pageIDs%fanout].Load(); p != nil {
-			return &p[id%pageIDs/wordIDs]
+// emptyPage stands for the pages that do not exist. Nothing is written to it.
+var emptyPage page
+
+func (t *table) pageOf(id uint64) *page {
+	if t != nil && id < fanout*fanout*pageIDs {
+		if d := t[id/(fanout*pageIDs)].Load(); d != nil {
+			if p := d[id/pageIDs%fanout].Load(); p != nil {
+				return p
+			}
 		}
 	}
-	return nil
+	return &emptyPage
 }
 
 func shift(id uint64) uint64 { return id % wordIDs * 2 }
 
-func (t *table) get(id uint64) verdict {
-	if w := t.word(id); w != nil {
-		return verdict(w.Load()>>shift(id)) & verdictMask
-	}
-	return undecided
+func (p *page) get(id uint64) verdict {
+	return verdict(p[id%pageIDs/wordIDs].Load()>>shift(id)) & verdictMask
 }
 
+func (t *table) get(id uint64) verdict { return t.pageOf(id).get(id) }
+
 func (t *table) forget(id uint64) {
-	if w := t.word(id); w != nil {
-		w.And(^(verdictMask << shift(id)))
+	if p := t.pageOf(id); p != &emptyPage {
+		p[id%pageIDs/wordIDs].And(^(verdictMask << shift(id)))
 	}
+}
+
+// knownVisible reports whether all ids have the verdict visible.
+func knownVisible[ID ~uint64](t *table, ids []ID) bool {
+	number, p := uint64(math.MaxUint64), &emptyPage
+	for _, id := range ids {
+		if uint64(id)/pageIDs != number {
+			number, p = uint64(id)/pageIDs, t.pageOf(uint64(id))
+		}
+		if p.get(uint64(id)) != visible {
+			return false
+		}
+	}
+	return true
 }
 
 // record stores verdicts, with one write for each run of ids that share a word.
@@ -112,11 +127,15 @@ func record[ID ~uint64](t *table, ids []ID, seen []bool) {
 
 // recall unmarks the ids that are known to be hidden, and appends the marked ones without a verdict, and their places.
 func recall[ID ~uint64](t *table, ids []ID, marks []bool, open []ID, places []int32) ([]ID, []int32) {
+	number, p := uint64(math.MaxUint64), &emptyPage
 	for i, id := range ids {
 		if !marks[i] {
 			continue
 		}
-		v := t.get(uint64(id))
+		if uint64(id)/pageIDs != number {
+			number, p = uint64(id)/pageIDs, t.pageOf(uint64(id))
+		}
+		v := p.get(uint64(id))
 		if marks[i] = v != hidden; v == undecided {
 			open, places = append(open, id), append(places, int32(i))
 		}

@@ -30,6 +30,9 @@ func newReader(w *writer) *reader {
 	if s, ok := r.below.(interface{ Snapshot() any }); ok {
 		r.snapshot = s.Snapshot()
 	}
+	if r.snapshot == nil && r.hasRules() {
+		r.changes.creator, _ = r.below.(creator)
+	}
 	r.memo = r.memoOf(r.snapshot, false)
 	return r
 }
@@ -310,8 +313,8 @@ func (r *reader) decideRels(d *decision, s *scratch, seen []bool) error {
 		}
 		return r.testRels(c, s)
 	})
-	for i := 0; len(r.changes.rels) > 0 && i < len(seen); i++ {
-		seen[i] = seen[i] || candidates[i] && r.changes.rels.has(uint64(s.rels[i]))
+	for i := 0; r.changes.creator != nil && i < len(seen); i++ {
+		seen[i] = seen[i] || candidates[i] && r.changes.ownsRel(s.rels[i])
 	}
 	return err
 }

@@ -265,13 +265,7 @@ func allVisible[ID ~uint64](r *reader, d *decision, ids []ID) bool {
 	if d.always || r.memo == nil {
 		return d.always
 	}
-	t := r.memo.tables[d.table].Load()
-	for _, id := range ids {
-		if t.get(uint64(id)) != visible {
-			return false
-		}
-	}
-	return true
+	return knownVisible(r.memo.tables[d.table].Load(), ids)
 }
 
 // NodeColumn gives values that are seen.

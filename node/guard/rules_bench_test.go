@@ -44,12 +44,10 @@ func BenchmarkOneRule(b *testing.B) {
 						times[i] = append(times[i], time.Since(start))
 					}
 				}
-				median := func(all []time.Duration) float64 {
-					return float64(slices.Sorted(slices.Values(all))[len(all)/2]) / float64(time.Microsecond)
-				}
+				fastest := func(all []time.Duration) float64 { return float64(slices.Min(all)) / float64(time.Microsecond) }
 				b.ReportMetric(0, "ns/op")
-				b.ReportMetric(median(times[0]), "µs-without")
-				b.ReportMetric(median(times[1])/median(times[0]), "ratio")
+				b.ReportMetric(fastest(times[0]), "µs-without")
+				b.ReportMetric(fastest(times[1])/fastest(times[0]), "ratio")
 			})
 		}
 	}

@@ -207,7 +207,7 @@ func restrictedQueries() []string {
 	}
 	for name, match := range map[string]string{"Nodes": "MATCH (e:A) ", "Relationships": "MATCH ()-[e:R]->() "} {
 		for _, rest := range []string{
-			"WHERE e.n = 7 RETURN id(e)", "WHERE e.n IN [1, 2, 3] RETURN id(e)", "WHERE e.n > 20 RETURN id(e), e.n",
+			"WHERE e.n IN range(0, 20) RETURN id(e)", "WHERE e.n > 20 RETURN id(e), e.n",
 			"WHERE e.n IS NOT NULL RETURN count(*)", "WHERE e.n IS NULL RETURN id(e)", "RETURN min(e.n), max(e.n)",
 			"RETURN e.n ORDER BY e.n LIMIT 5", "RETURN e.n ORDER BY e.n DESC LIMIT 25", "RETURN e.n ORDER BY e.n LIMIT 500",
 			"WHERE e.n > 3 RETURN e.n, count(*) ORDER BY e.n LIMIT 4", "WHERE e.region = 'eu' AND e.n < 20 RETURN id(e)",
@@ -216,6 +216,7 @@ func restrictedQueries() []string {
 		} {
 			out = append(out, match+rest)
 		}
+		out = append(out, "UNWIND range(0, 40) AS v "+match+"WHERE e.n = v RETURN id(e)")
 		index, entity := "nodes", "node"
 		if name != "Nodes" {
 			index, entity = "rels", "relationship"
@@ -231,6 +232,7 @@ func restrictedQueries() []string {
 }
 
 func TestAnswersEqualThoseOnACopyWithoutTheHiddenData(t *testing.T) {
+	restricted := map[string]bool{} // queries that have had rows, but not those of an unrestricted user
 	for seed := range uint64(12) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		statements := randomGraph(r, 120)
@@ -258,11 +260,18 @@ func TestAnswersEqualThoseOnACopyWithoutTheHiddenData(t *testing.T) {
 			}
 			// The second run finds the plan of an unrestricted one, and verdicts of its own.
 			for _, as := range []*Rights{rights, nil, rights} {
-				if got, err := run(whole, as, query); err != nil || as != nil && !slices.Equal(got, want) {
+				got, err := run(whole, as, query)
+				restricted[query] = restricted[query] || as == nil && len(want) > 0 && !slices.Equal(got, want)
+				if err != nil || as != nil && !slices.Equal(got, want) {
 					t.Fatalf("seed %d: %s\n%s\ngot  %.600q, %v\nwant %.600q", seed, query, strings.Join(commands, "\n"),
 						strings.Join(got, "|"), err, strings.Join(want, "|"))
 				}
 			}
+		}
+	}
+	for query, differed := range restricted {
+		if !differed && !strings.HasPrefix(query, "CALL db.labels") && !strings.HasPrefix(query, "CALL db.relationshipTypes") {
+			t.Errorf("no seed hides a part of the answer: %s", query)
 		}
 	}
 }
@@ -276,6 +285,9 @@ func TestWritesUnderARule(t *testing.T) {
 		query, want string
 	}{
 		{eu, "MATCH (n:Doc) RETURN count(*)", "500"},
+		{nil, "CREATE (:Other)-[:R]->(:Other)", ""},
+		{eu, "CALL db.labels() YIELD label RETURN label UNION CALL db.relationshipTypes() YIELD relationshipType AS label RETURN label", "'Doc'"},
+		{nil, "MATCH (n:Other) DETACH DELETE n", ""},
 		{nil, "MATCH (n:Doc {i: 2}) SET n.region = 'us'", ""},
 		{eu, "MATCH (n:Doc) RETURN count(*)", "499"},
 		{eu, "MATCH (n:Doc) WHERE n.i < 5 SET n.region = 'us' SET n.i = n.i + 1 RETURN n.i, n.region", "5 'us'"},

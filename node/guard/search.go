@@ -60,6 +60,11 @@ func (r *reader) searchView(
 	var hits []graph.Hit
 	searched := false
 	search := func() (_ *fulltext.Statistics, err error) {
+		if view.Statistics == nil {
+			if err := r.decideAll(x, fields); err != nil {
+				return nil, err
+			}
+		}
 		hits, err = viewer.SearchTextIn(ctx, &view, x.ID, query, o)
 		searched = true
 		return view.Statistics, cmp.Or(err, failed)
@@ -70,6 +75,27 @@ func (r *reader) searchView(
 		_, err = search()
 	}
 	return hits, err
+}
+
+// decideAll fills the memo for the elements of an index in batches, before they are asked about one by one.
+func (r *reader) decideAll(x graph.Index, decisions []*decision) (err error) {
+	nodes, rels, ends := make([]graph.NodeID, countBatch), make([]graph.RelID, countBatch), make([]graph.RelEnds, countBatch)
+	for _, name := range x.Labels {
+		if label, known := r.Label(name); known && !x.Relationship {
+			c := nodeCursor{r.below.ScanLabel(label), r, decisions}
+			for n := 1; n > 0 && err == nil; {
+				n, err = c.Next(nodes)
+			}
+			err = cmp.Or(err, c.Close())
+		} else if typ, known := r.Type(name); known && x.Relationship {
+			c := relCursor{RelCursor: r.below.ScanRels(typ), r: r, reads: decisions}
+			for n := 1; n > 0 && err == nil; {
+				n, err = c.Next(rels, ends)
+			}
+			err = cmp.Or(err, c.Close())
+		}
+	}
+	return err
 }
 
 // SearchVector gives the k nearest entities that are seen, by properties that are seen. It asks for more until it has
