@@ -9,6 +9,7 @@ import (
 	"mime"
 	"net/http"
 	"path"
+	"regexp"
 	"strconv"
 	"strings"
 	"sync"
@@ -21,7 +22,7 @@ const root = "dist/app/"
 
 // policy forbids inline scripts and every other origin. The nonce admits the editor's generated style sheet.
 const policy = "default-src 'none'; script-src 'self'; style-src 'self' 'nonce-{nonce}'; img-src 'self' data:; " +
-	"connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+	"connect-src 'self'{origins}; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
 // Config configures a Site.
 type Config struct {
@@ -46,19 +47,35 @@ func Built() bool {
 }
 
 // ServePage serves the application's only HTML page.
-func (s *Site) ServePage(w http.ResponseWriter, r *http.Request) {
+func (s *Site) ServePage(w http.ResponseWriter, r *http.Request) { s.ServePageWith(w, r, nil) }
+
+// ServePageWith is ServePage for a page that may also connect to the origins of identity providers' token endpoints.
+func (s *Site) ServePageWith(w http.ResponseWriter, r *http.Request, tokenEndpoints []string) {
 	page, err := fs.ReadFile(s.files, root+"index.html")
 	if err != nil {
 		s.cfg.Fallback(w, r)
 		return
 	}
-	fill := strings.NewReplacer("{nonce}", rand.Text(), "{login}", strconv.FormatBool(!s.cfg.NoAuth))
+	fill := strings.NewReplacer("{nonce}", rand.Text(), "{login}", strconv.FormatBool(!s.cfg.NoAuth),
+		"{origins}", origins(tokenEndpoints))
 	h := w.Header()
 	h.Set("Content-Type", "text/html; charset=utf-8")
 	h.Set("Content-Security-Policy", fill.Replace(policy))
 	h.Set("Cache-Control", "no-store")
 	h.Set("Referrer-Policy", "no-referrer")
 	_, _ = fill.WriteString(w, string(page)) // the client may have gone
+}
+
+// origin matches nothing that could end a source or a directive of the policy.
+var origin = regexp.MustCompile(`^(https?://[\w.:\[\]-]+)(?:[/?]|$)`)
+
+func origins(addresses []string) (list string) {
+	for _, address := range addresses {
+		if match := origin.FindStringSubmatch(address); match != nil {
+			list += " " + match[1]
+		}
+	}
+	return list
 }
 
 // ServeAsset serves the files under /console/assets/.

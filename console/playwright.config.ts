@@ -21,6 +21,7 @@ export default defineConfig({
   projects: [
     { name: "console", testMatch: "*.spec.ts" },
     { name: "prometheus", testMatch: "prometheus.ts" },
+    { name: "signon", testMatch: "signon.ts" },
     { name: "screenshots", testMatch: "screenshots.ts" },
   ],
 });

@@ -96,6 +96,7 @@ type Config struct {
 	User, Password string
 	NoAuth         bool // accept every login
 	Logins         LoginLimits
+	SignOn         SignOn
 	OpenStatus     bool // answer load balancers' questions about a copy without a login
 
 	// OpenMetrics has GET /metrics answered without a login, at MetricsListen
@@ -140,6 +141,7 @@ type Config struct {
 	TimeZone                *time.Location // of temporal values that name none; nil means UTC
 
 	QueryLog QueryLog
+	Logs     Logs
 
 	// DrainTime is how long a server that is asked to stop fails /ready while it still serves.
 	DrainTime time.Duration
@@ -265,7 +267,7 @@ func (a Address) withDefaults(port string) Address {
 
 // Validate gives an error that names every wrong setting.
 func (c Config) Validate() error {
-	var errs []error
+	errs := []error{c.SignOn.Validate()}
 	for _, a := range []struct {
 		name string
 		addr Address
@@ -344,4 +346,6 @@ type QueryLog struct {
 	Begins     bool          // also when they begin, whatever they take
 	Threshold  time.Duration // only those that took as long, from RUN to the last row or the error
 	Parameters bool          // with their parameters
+
+	ObfuscateLiterals bool // with their literals masked
 }

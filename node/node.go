@@ -32,6 +32,7 @@ import (
 	"graticule/node/internal/httpapi"
 	"graticule/node/internal/jobs"
 	"graticule/node/internal/local"
+	"graticule/node/internal/logfile"
 	"graticule/node/internal/observe"
 	"graticule/node/internal/peer"
 	"graticule/node/internal/replica"
@@ -71,6 +72,7 @@ type Node struct {
 	bolt        *bolt.Server // nil until it listens
 	httpServers []*http.Server
 	recentLog   diagnostics.Log
+	logFiles    []*logfile.File
 
 	mu sync.Mutex
 }
@@ -88,7 +90,11 @@ func New(cfg Config) (*Node, error) {
 	n.wire()
 	n.replicas.Init()
 	n.auth.Init()
-	var err error
+	n.prepareLogs()
+	err := n.auth.Configure(cfg.SignOn)
+	if err != nil {
+		return nil, err
+	}
 	if n.boltTLS, err = openCertificate(cfg.BoltTLS, n.local.Log); err != nil { // now, not when this server has joined the others
 		return nil, err
 	}
@@ -117,6 +123,7 @@ func (n *Node) Run(ctx context.Context) error {
 	group, gctx := errgroup.WithContext(ctx)
 	work, stopWork := context.WithCancel(context.WithoutCancel(gctx)) // outlives ctx: leadership is handed over first
 	defer stopWork()
+	defer n.closeLogs()
 	var undo []func()
 	defer func() {
 		for i := len(undo) - 1; i >= 0; i-- {
@@ -129,9 +136,10 @@ func (n *Node) Run(ctx context.Context) error {
 	}{
 		{"watch the disk", func() (func(), error) { return n.replicas.WatchDisk(group, work) }}, // it gives room for all that follows
 		{"look for the Bolt port", n.tryBolt},
-		{"take the data folder", n.takeData},                                     // the server's id lives there
-		{"set up tracing", n.openTraces},                                         // its spans carry the server's id
-		{"listen for HTTP", func() (func(), error) { return n.openHTTP(group) }}, // so that /ready answers from the start
+		{"take the data folder", n.takeData},                                                     // the server's id lives there
+		{"set up tracing", n.openTraces},                                                         // its spans carry the server's id
+		{"fetch signing keys", func() (func(), error) { return n.startKeyRefresh(group, work) }}, // in the background
+		{"listen for HTTP", func() (func(), error) { return n.openHTTP(group) }},                 // so that /ready answers from the start
 		{"listen for HTTPS", func() (func(), error) { return n.openHTTPS(group) }},
 		{"listen for metrics", func() (func(), error) { return n.openMetrics(group) }},                            // they tell of the start, too
 		{"resolve the advertised address", func() (func(), error) { return nil, n.awaitOwnName(gctx) }},           // gossip announces it

@@ -69,6 +69,9 @@ func (n *Node) setConfig(name, value string) error {
 	if !x.Live {
 		return errors.New("Setting '" + name + "' is not dynamic and can not be changed at runtime")
 	}
+	if err := n.auth.Configure(cfg.SignOn); err != nil {
+		return err
+	}
 	n.live.Store(cfg)
 	n.local.Log.Info("setting changed", "name", name, "value", x.Value)
 	return nil
@@ -91,6 +94,10 @@ func (n *Node) changed(name, value string) (*Setting, *Config, error) {
 			return nil, nil, errors.New("Failed to validate '" + value + "' for '" + name + "': " + err.Error())
 		}
 	}
+	if err := cfg.SignOn.Validate(); err != nil && strings.HasPrefix(name, "dbms.security.") {
+		return nil, nil, errors.New("Failed to validate '" + ShownValue(value) + "' for '" + name + "': " + err.Error())
+	}
+	x.Value = ShownValue(x.Value)
 	cfg = cfg.withDefaults()
 	return x, &cfg, nil
 }

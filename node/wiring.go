@@ -139,6 +139,7 @@ func (n *Node) wire() {
 				QueryLog: activity.QueryLog{
 					Enabled: cfg.QueryLog.Enabled, Begins: cfg.QueryLog.Begins,
 					Parameters: cfg.QueryLog.Parameters, Threshold: cfg.QueryLog.Threshold,
+					ObfuscateLiterals: cfg.QueryLog.ObfuscateLiterals,
 				},
 				TransactionTimeout: cfg.TransactionTimeout,
 				TransactionsMax:    cfg.TransactionsMax,

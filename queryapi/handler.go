@@ -92,11 +92,11 @@ func (a *API) methods(actions map[string]action) http.Handler {
 	})
 }
 
-// LoggedIn lets those through to h who give the name and password of a user.
+// LoggedIn lets those through to h who give the name and password of a user, or a bearer token.
 func (a *API) LoggedIn(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		a.answer(w, r, func(w http.ResponseWriter, r *http.Request, _ *caller) error {
-			h.ServeHTTP(w, r)
+		a.answer(w, r, func(w http.ResponseWriter, r *http.Request, c *caller) error {
+			h.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), sessionKey{}, c.session)))
 			return nil
 		})
 	})
@@ -118,7 +118,7 @@ func (a *API) answer(w http.ResponseWriter, r *http.Request, act action) {
 			code = http.StatusNotFound
 		}
 		if code == http.StatusUnauthorized {
-			w.Header().Set("WWW-Authenticate", `Basic realm="Neo4j"`)
+			w.Header().Set("WWW-Authenticate", challenge(r))
 		}
 		fail(w, code, e)
 	}
@@ -128,8 +128,13 @@ func (a *API) answer(w http.ResponseWriter, r *http.Request, act action) {
 // that may be tried again among them.
 func statusOf(e *status.Error) int {
 	switch {
-	case e.Code == status.Unauthorized, e.Code == status.AuthenticationRateLimit:
+	case e.Code == status.Unauthorized, e.Code == status.AuthenticationRateLimit,
+		e.Code == "Neo.ClientError.Security.TokenExpired":
 		return http.StatusUnauthorized
+	case e.Code == "Neo.TransientError.Security.AuthProviderFailed":
+		return http.StatusBadGateway
+	case e.Code == "Neo.TransientError.Security.AuthProviderTimeout":
+		return http.StatusGatewayTimeout
 	case e.Code == status.Forbidden:
 		return http.StatusForbidden
 	case e.Code == status.DatabaseNotFound:
@@ -156,23 +161,19 @@ func (a *API) login(r *http.Request) (*caller, error) {
 	if err != nil {
 		return nil, err
 	}
-	auth := bolt.Auth{Scheme: "none"}
-	user, password, given := r.BasicAuth()
-	if given {
-		auth = bolt.Auth{Scheme: "basic", Principal: user, Credentials: password}
-	}
+	auth := credentialsOf(r)
 	if err := s.Logon(ctx, auth); err != nil {
 		s.Close()
 		if e := a.backend.Failure(err); e.Code == status.Unauthorized {
 			text := "Invalid credential."
-			if !given {
+			if auth.Scheme == "none" {
 				text = "No authentication header supplied."
 			}
 			return nil, status.New(status.Unauthorized, e.GQLStatus, "%s", text)
 		}
 		return nil, err
 	}
-	return &caller{session: s, user: user}, nil
+	return &caller{session: s, user: ownerOf(s, auth)}, nil
 }
 
 // caller is who makes a request. Its session ends with the request unless a

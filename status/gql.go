@@ -239,6 +239,7 @@ var conditions = map[string]string{
 	"22N16": "data exception - invalid import value",
 	"42N92": "syntax error or access rule violation - cannot combine old and new auth provider syntax",
 	"42N93": "syntax error or access rule violation - missing auth clause",
+	"42N95": "syntax error or access rule violation - provider-id combination already in use",
 	"42N96": "syntax error or access rule violation - invalid user configuration",
 	"42N97": "syntax error or access rule violation - missing mandatory auth clause",
 	"42N98": "syntax error or access rule violation - cannot modify own user",

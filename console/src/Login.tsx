@@ -1,7 +1,8 @@
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { api } from "./api/console";
 import { changePassword } from "./api/cypher";
 import { asApiError, basicAuth, credentials } from "./api/http";
+import { beginSignOn, finishSignOn, providers, type Provider } from "./api/signon";
 import logo from "./logo.svg";
 import { Notice } from "./ui/widgets";
 
@@ -11,6 +12,25 @@ export function Login({ onDone }: { onDone: () => void }) {
   const [busy, setBusy] = useState(false);
   const form = useRef<HTMLFormElement>(null);
   useLayoutEffect(() => form.current?.querySelector<HTMLElement>("[type=password]")?.focus(), [expired]);
+
+  const [issuers, setIssuers] = useState<Provider[]>([]);
+  useEffect(() => {
+    providers().then(setIssuers, () => setIssuers([]));
+    attempt(returnFromProvider());
+  }, []);
+
+  async function returnFromProvider() {
+    const authorization = await finishSignOn();
+    if (!authorization) return;
+    try {
+      await api.session(authorization);
+    } catch (e) {
+      credentials.clear();
+      throw new Error(`The server refuses the provider's token: ${asApiError(e).message}`, { cause: e });
+    }
+    credentials.set(authorization);
+    onDone();
+  }
 
   async function logIn(fields: FormData) {
     const user = expired?.user ?? (fields.get("user") as string);
@@ -25,13 +45,15 @@ export function Login({ onDone }: { onDone: () => void }) {
     onDone();
   }
 
-  function submit(event: Event) {
-    event.preventDefault();
+  function attempt(login: Promise<void>) {
     setBusy(true);
     setError("");
-    logIn(new FormData(form.current!))
-      .catch((e) => setError(asApiError(e).message))
-      .finally(() => setBusy(false));
+    login.catch((e) => setError(asApiError(e).message)).finally(() => setBusy(false));
+  }
+
+  function submit(event: Event) {
+    event.preventDefault();
+    attempt(logIn(new FormData(form.current!)));
   }
 
   return (
@@ -69,6 +91,12 @@ export function Login({ onDone }: { onDone: () => void }) {
         <button class="primary" disabled={busy}>
           {expired ? "Change password" : "Log in"}
         </button>
+        {!expired &&
+          issuers.map(({ id, name }) => (
+            <button key={id} type="button" disabled={busy} onClick={() => attempt(beginSignOn(id))}>
+              Continue with {name}
+            </button>
+          ))}
       </form>
     </main>
   );

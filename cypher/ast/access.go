@@ -11,6 +11,13 @@ type UserChange struct {
 	Auth           []string // providers of SET AUTH; what it says of the native one stands above
 	RemoveAuth     []Expr   // names of providers, or lists of such
 	RemoveAllAuth  bool
+	Links          []Link // what SET AUTH says of the other providers
+}
+
+// Link is SET AUTH 'provider' {SET ID id}.
+type Link struct {
+	Provider string
+	ID       Expr
 }
 
 type (

@@ -124,9 +124,10 @@ func (p *parser) authentication(at token, u *ast.UserChange) {
 	provider := p.take().text
 	p.once(at, slices.Contains(u.Auth, provider), "SET AUTH '"+provider+"'")
 	p.oneSyntax(at, provider == native && (u.Password != nil || u.ChangeRequired != nil))
-	of, id := u, false
+	var id ast.Expr
+	of := u
 	if provider != native {
-		of = &ast.UserChange{} // the server refuses it, whatever it says
+		of = &ast.UserChange{}
 	}
 	p.need("{")
 	for first := true; first || !p.isPunct("}"); first = false {
@@ -134,9 +135,11 @@ func (p *parser) authentication(at token, u *ast.UserChange) {
 		setting := p.peek()
 		switch {
 		case p.word("ID"):
-			p.once(setting, id, "SET ID")
-			p.primary()
-			id = true
+			p.once(setting, id != nil, "SET ID")
+			if k := p.peek().kind; k != tokString && k != tokParam {
+				p.unexpected("a parameter or a string")
+			}
+			id = p.primary()
 		case p.words("PASSWORD", "CHANGE"):
 			p.at--
 			p.changeRequired(of)
@@ -148,8 +151,18 @@ func (p *parser) authentication(at token, u *ast.UserChange) {
 		}
 	}
 	p.need("}")
-	if provider != native && !id {
+	switch {
+	case provider == native && id != nil:
+		p.misplaced(at, "SET ID", provider)
+	case provider == native:
+	case id == nil:
 		p.mandatory(at, "SET ID", provider)
+	case of.Password != nil:
+		p.misplaced(at, "SET PASSWORD", provider)
+	case of.ChangeRequired != nil:
+		p.misplaced(at, "SET PASSWORD CHANGE [NOT] REQUIRED", provider)
+	default:
+		u.Links = append(u.Links, ast.Link{Provider: provider, ID: id})
 	}
 	u.Auth = append(u.Auth, provider)
 }
@@ -157,6 +170,11 @@ func (p *parser) authentication(at token, u *ast.UserChange) {
 // mandatory refuses a user without what a provider of authentication needs.
 func (p *parser) mandatory(at token, clause, provider string) {
 	p.failUnder(at, status.New(status.SyntaxError, "42N97", "Clause `%s` is mandatory for auth provider `%s`.", clause, provider))
+}
+
+// misplaced refuses a clause that belongs to another kind of provider.
+func (p *parser) misplaced(at token, clause, provider string) {
+	p.failUnder(at, status.New(status.SyntaxError, "42001", "Auth provider `%s` does not allow `%s` clause.", provider, clause))
 }
 
 // newUser refuses a new user who could not log in; start is where the command begins.

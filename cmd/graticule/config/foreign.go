@@ -18,10 +18,12 @@ type foreignGroup struct {
 }
 
 var foreignGroups = []foreignGroup{
-	{slog.LevelError, "Only native users exist: create them with CREATE USER and remove the setting.", `
-		dbms.security.authentication_providers=native dbms.security.authorization_providers=native
-		dbms.security.auth_provider=native dbms.security.auth_providers=native
-		dbms.security.ldap.* dbms.security.oidc.*`},
+	{slog.LevelError, "Use dbms.security.authentication_providers and dbms.security.authorization_providers.", `
+		dbms.security.auth_provider=native dbms.security.auth_providers=native`},
+	{slog.LevelError, "Only simple binds exist: protect them with ldaps:// or StartTLS, and remove the setting.", `
+		dbms.security.ldap.authentication.mechanism=simple`},
+	{slog.LevelWarn, "Referrals are not followed: name a server that has all users, such as a global catalog.", `
+		dbms.security.ldap.referral=ignore`},
 	{slog.LevelError, "Check its spelling against the security settings in docs/settings.md, or remove it.", `
 		dbms.security.* dbms.ssl.*`},
 	{slog.LevelError, "Hide properties with DENY READ and remove the setting.", `
@@ -60,7 +62,7 @@ var foreignGroups = []foreignGroup{
 		dbms.security.procedures.allowlist=* dbms.security.procedures.whitelist=*`},
 	{slog.LevelWarn, "Java extensions, triggers, change data capture, sharding and remote aliases are absent.", `
 		*.unmanaged_extension_classes apoc.*=false db.cdc.* fabric.* dbms.security.keystore.* dbms.security.key.name`},
-	{slog.LevelWarn, "The query log has a fixed form and includes literals; db.logs.query.enabled=OFF turns it off.", `
+	{slog.LevelWarn, "The query log has a fixed form: see docs/logs.md.", `
 		db.logs.query.*=false|OFF dbms.logs.query.*=false|OFF dbms.logs.http.enabled=false`},
 	{slog.LevelWarn, "Metrics are served to Prometheus: see server.metrics.prometheus.enabled.", `
 		server.metrics.*=false metrics.*=false server.metrics.enabled=true`},
@@ -102,16 +104,16 @@ var foreignGroups = []foreignGroup{
 		dbms.ssl.policy.cluster.ciphers`},
 	{slog.LevelDebug, "The log goes to standard error (--log-format, --log-level), and traces to OpenTelemetry.", `
 		server.logs.* dbms.logs.* dbms.db.timezone db.track_query_cpu_time db.transaction.monitor.*
-		db.transaction.sampling.* db.transaction.tracing.* dbms.security.log_successful_authentication
+		db.transaction.sampling.* db.transaction.tracing.*
 		dbms.security.logs.* server.bolt.network_abort_* server.bolt.traffic_accounting_*
 		server.bolt.enable_network_error_accounting`},
 	{slog.LevelDebug, "The server is one binary with its procedures built in, and reports no usage.", `
-		*.directories.plugins *.directories.lib *.directories.licenses *.directories.logs *.directories.run
+		*.directories.plugins *.directories.lib *.directories.licenses *.directories.run
 		*.directories.metrics *.directories.dumps.root *.directories.script.root gds.* dbms.bloom.* browser.*
 		dbms.security.procedures.unrestricted dbms.usage_report.enabled client.allow_telemetry
 		server.bolt.telemetry.enabled dbms.fleet_manager.*`},
 	{slog.LevelDebug, "The server handles this without configuration.", `
-		dbms.security.auth_cache_* dbms.security.require_local_user dbms.security.tls_reload_enabled
+		dbms.security.tls_reload_enabled
 		server.bolt.connection_keep_alive* apoc.import.file.use_neo4j_config`},
 	{slog.LevelDebug, "It applies to a connection or a component that does not exist here.", `
 		dbms.kubernetes.* dbms.ssl.policy.backup.* dbms.ssl.policy.fabric.* dbms.ssl.policy.*.verify_hostname

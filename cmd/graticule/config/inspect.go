@@ -57,7 +57,7 @@ func inspect(s Sources) (*inspection, error) {
 	if err != nil {
 		return in, err
 	}
-	table := settings()
+	table := append(settings(), oidcTable(all)...)
 	kinds := map[string]kind{}
 	for _, a := range in.strongest(all) {
 		st, ok := lookup(table, a)
@@ -94,6 +94,7 @@ func inspect(s Sources) (*inspection, error) {
 	in.discoveryPort()
 	defaultHosts(&in.cfg, in.given)
 	in.raftHost()
+	in.noteIdleProviders()
 	for i, f := range in.findings {
 		// Variables in capitals are no settings: Kubernetes adds NEO4J_SERVICE_HOST for a service of that name.
 		if f.class == unknownName && in.on(strictValidation) && f.origin != strings.ToUpper(f.origin) {
@@ -174,7 +175,8 @@ func (in *inspection) read(s Sources, name string, k kind) (err error) {
 	if secret(name) || a.indirect {
 		value = "*****"
 	}
-	if strings.Contains(value, " #") || strings.HasPrefix(value, `"`) {
+	value = node.ShownValue(value)
+	if strings.Contains(value, " #") || strings.HasPrefix(value, `"`) && !strings.HasSuffix(name, "group_to_role_mapping") {
 		in.note(slog.LevelWarn, honoured, a, "quotes and a trailing # comment are part of the value of %s", name)
 	}
 	if a.matches(name) {
@@ -216,6 +218,7 @@ func (in *inspection) list(table []setting) {
 		if secret(st.name) && value != "" {
 			value = "*****"
 		}
+		value = node.ShownValue(value)
 		in.cfg.Settings = append(in.cfg.Settings, node.Setting{
 			Name: st.name, Value: value, Started: value, Default: st.initial, Valid: st.valid,
 			Description: st.description, Explicit: explicit, Live: st.live, Read: st.read,

@@ -128,11 +128,11 @@ func TestCurrentNameWinsOverAlias(t *testing.T) {
 func TestUnsupportedSettingsStopOnlyAFirstStart(t *testing.T) {
 	existing := filepath.Dir(tempFile(t, "server-id", "id"))
 	for file, want := range map[string]string{
-		"dbms.security.authentication_providers=ldap,native": "CREATE USER",
-		"dbms.ssl.policy.bolt.enabeld=true":                  "spelling",
-		"dbms.mode=CORE":                                     "default_primaries_count",
-		"server.name=$(hostname)":                            "--expand-commands",
-		strictValidation + "=true\nserver.nam=a":             "did you mean server.name",
+		"dbms.security.auth_providers=ldap,native": "dbms.security.authentication_providers",
+		"dbms.ssl.policy.bolt.enabeld=true":        "spelling",
+		"dbms.mode=CORE":                           "default_primaries_count",
+		"server.name=$(hostname)":                  "--expand-commands",
+		strictValidation + "=true\nserver.nam=a":   "did you mean server.name",
 	} {
 		var out bytes.Buffer
 		log := slog.New(slog.NewTextHandler(&out, &slog.HandlerOptions{Level: slog.LevelError}))
@@ -160,7 +160,7 @@ func TestCheckCommand(t *testing.T) {
 		{"server.region=eu # main", "part of the value", true},
 		{"db.tx_log.rotation.size=1m", "irrelevant", true},
 		{"server.name=a\nserver.name=b", "replaces the value of configuration line 1", true},
-		{"dbms.security.ldap.host=a", "unsupported", false},
+		{"dbms.security.ldap.authentication.mechanism=GSSAPI", "unsupported", false},
 		{"server.bolt.listen_address=a:99999", "65535", false},
 	} {
 		var out bytes.Buffer

@@ -26,7 +26,7 @@ type Sources struct {
 var containerOnly = map[string]bool{
 	"NEO4J_AUTH": true, "NEO4J_ACCEPT_LICENSE_AGREEMENT": true, "NEO4J_PLUGINS": true, "NEO4J_HOME": true, "NEO4J_CONF": true,
 	"NEO4J_EDITION": true, "NEO4J_URI": true, "NEO4J_USERNAME": true, "NEO4J_PASSWORD": true, "NEO4J_DATABASE": true,
-	"NEO4J_AUTH_PATH": true, "NEO4J_SHA256": true, "NEO4J_TARBALL": true, "NEO4J_DEBUG": true,
+	"NEO4J_AUTH_PATH": true, "NEO4J_SHA256": true, "NEO4J_TARBALL": true, "NEO4J_DEBUG": true, "NEO4J_TOKEN": true,
 }
 
 // Load reads all sources into a Config. The warnings name settings that are

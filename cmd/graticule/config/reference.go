@@ -25,7 +25,7 @@ func referencePage() string {
 		"[Configuration](configuration.md) explains where settings come from. This page is the output of",
 		"`graticule config reference`; `go test ./cmd/graticule/config -run Reference -update` rewrites it.")
 
-	table := settings()
+	table := append(settings(), oidcSettings(anyOIDC)...)
 	for _, f := range families() {
 		table = append(table, setting{f.prefix + ".<" + f.member + ">", "", f.description, f.kind(f.member)})
 	}
@@ -39,7 +39,7 @@ func referencePage() string {
 			valid += " Dynamic."
 		}
 		description := strings.NewReplacer("<", "&lt;", "*", `\*`).Replace(st.description)
-		row(code(st.name), code(strings.Split(st.initial, ",")...), valid, description)
+		row(code(st.name), code(initials(st)...), valid, description)
 	}
 
 	section("Aliases", "Names from other versions of Neo4j. The current name wins when both are set.", "Alias", "Read as")
@@ -70,6 +70,14 @@ func referencePage() string {
 		}
 	}
 	return strings.Join(lines, "\n") + "\n"
+}
+
+// initials splits a default that is a list, so that it can wrap. A distinguished name is not one.
+func initials(st setting) []string {
+	if strings.Contains(st.initial, "=") {
+		return []string{st.initial}
+	}
+	return strings.Split(st.initial, ",")
 }
 
 func code(words ...string) string {

@@ -108,7 +108,7 @@ func (sh *Shell) login(ctx context.Context, database string) error {
 		}
 	}
 	sh.conn, err = connect(ctx, sh.opts, sh.user, sh.password, database)
-	if codeOf(err) == "Neo.ClientError.Security.Unauthorized" && sh.user == "" && sh.term != nil {
+	if codeOf(err) == "Neo.ClientError.Security.Unauthorized" && sh.user == "" && sh.term != nil && !sh.opts.token.Given() {
 		if err = sh.askLogin(); err != nil {
 			return err
 		}

@@ -66,11 +66,7 @@ func connect(ctx context.Context, o *options, user, password, database string) (
 	if err != nil {
 		return nil, err
 	}
-	auth := neo4j.NoAuth()
-	if user != "" || password != "" {
-		auth = neo4j.BasicAuth(user, password, "")
-	}
-	driver, err := neo4j.NewDriverWithContext(address, auth, func(c *config.Config) {
+	driver, err := neo4j.NewDriverWithContext(address, credentials(o.token, user, password), func(c *config.Config) {
 		c.UserAgent = "graticule-shell/" + node.Version
 		c.SocketConnectTimeout = connectTimeout
 		c.Log = o.driverLog

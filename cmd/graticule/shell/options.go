@@ -11,11 +11,14 @@ import (
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j/log"
 	"github.com/spf13/pflag"
+
+	"graticule/internal/bearer"
 )
 
 // options are the flags, completed by the environment.
 type options struct {
 	address, user, password, database string
+	token                             bearer.Source
 	encryption, accessMode            string
 	impersonate                       string
 	format, wrapText, errorFormat     string
@@ -37,6 +40,8 @@ func (o *options) register(f *pflag.FlagSet) {
 	f.StringVar(&o.address, "uri", "neo4j://localhost:7687", "the same as --address")
 	f.StringVarP(&o.user, "username", "u", "", "user to connect as (NEO4J_USERNAME)")
 	f.StringVarP(&o.password, "password", "p", "", "password (NEO4J_PASSWORD)")
+	f.StringVar(&o.token.Token, "token", "", bearer.TokenUsage)
+	f.StringVar(&o.token.File, "token-file", "", bearer.FileUsage)
 	f.StringVarP(&o.database, "database", "d", "", "database; the user's home database by default (NEO4J_DATABASE)")
 	f.StringVar(&o.impersonate, "impersonate", "", "user to impersonate")
 	f.StringVar(&o.encryption, "encryption", "default", "true, false or default: as the address says")
@@ -75,8 +80,13 @@ func (o *options) complete(env func(string) string, given func(flag string) bool
 	if !given("uri") {
 		take(&o.address, "address", "NEO4J_URI", "NEO4J_ADDRESS")
 	}
-	take(&o.user, "username", "NEO4J_USERNAME")
-	take(&o.password, "password", "NEO4J_PASSWORD")
+	if err := o.token.Resolve(env, given("username") || given("password")); err != nil {
+		return err
+	}
+	if !o.token.Given() {
+		take(&o.user, "username", "NEO4J_USERNAME")
+		take(&o.password, "password", "NEO4J_PASSWORD")
+	}
 	take(&o.database, "database", "NEO4J_DATABASE")
 	take(&o.historyFile, "history", "NEO4J_CYPHER_SHELL_HISTORY")
 	if u, err := url.Parse(o.address); err == nil && u.User != nil {

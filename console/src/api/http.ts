@@ -1,3 +1,5 @@
+import { forgetSignOn, renewSignOn } from "./signon";
+
 /** An error reported by the server, or the failure to reach it. */
 export class ApiError extends Error {
   constructor(
@@ -20,7 +22,10 @@ const TIMEOUT_MS = 10_000;
 export const credentials = {
   get: () => sessionStorage.getItem(CREDENTIALS),
   set: (header: string) => sessionStorage.setItem(CREDENTIALS, header),
-  clear: () => sessionStorage.removeItem(CREDENTIALS),
+  clear: () => {
+    sessionStorage.removeItem(CREDENTIALS);
+    forgetSignOn();
+  },
 };
 
 export function basicAuth(user: string, password: string): string {
@@ -36,6 +41,8 @@ interface Options {
   headers?: Record<string, string>;
   signal?: AbortSignal;
   authorization?: string;
+  /** The token has just been renewed. */
+  renewed?: boolean;
 }
 
 /** Sends a GET, or a POST if there is a body. Without a signal of its own the request times out. */
@@ -55,6 +62,15 @@ export async function request<T>(path: string, options: Options = {}): Promise<{
     throw new ApiError(UNREACHABLE, "The server does not respond.");
   }
   if (response.status === 401 && !options.authorization) {
+    // Nothing has run yet, so the request can be repeated.
+    if (authorization?.startsWith("Bearer ") && !options.renewed) {
+      const current = credentials.get();
+      const next = current === authorization ? await renewSignOn() : current;
+      if (next) {
+        credentials.set(next);
+        return request(path, { ...options, renewed: true });
+      }
+    }
     credentials.clear(); // polling on with a stale password would lock the user out
     dispatchEvent(new Event("loggedout"));
   }

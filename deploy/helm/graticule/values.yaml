@@ -12,6 +12,13 @@ auth:
   acceptedSecret: ""
   rotating: false
 
+# OIDC and LDAP are configured in `settings`. These Secrets reach the servers as files.
+signOn:
+  # A Secret with the key `password`, of the LDAP system account.
+  ldapPasswordSecret: ""
+  # A Secret with the key `ca.crt`, if a provider's certificate is from a private authority.
+  caSecret: ""
+
 region: default
 clusterDomain: cluster.local
 # For one release per region: the host names of all primaries in the other releases.

@@ -121,7 +121,6 @@ var places = []place{
 	{"internal/testing/cases", 8, 0},
 	{"internal/testing/cases/overbolt", 8, 1},
 	{"internal/testing/cases/oracle", 8, 2},
-	{"internal/testing/idp", 8, 0},
 	{"e2e", 8, 0},
 	{"bench", 8, 0},
 	{"scripts", 8, 0},

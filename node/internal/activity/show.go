@@ -20,7 +20,7 @@ const (
 
 // Allows reports whether g has a privilege on the transaction. Users have all on their own.
 func (t *Transaction) Allows(g *auth.Grants, privilege string) bool {
-	return g.Set == nil || g.Name() == t.request.Login || g.Name() == t.user ||
+	return g.Set == nil || g.Account() == t.request.account() || g.Account() == t.account ||
 		g.Set.Transactions(privilege, t.request.Database, t.user, t.databaseID == g.Home)
 }
 
@@ -147,12 +147,12 @@ type Summary struct {
 }
 
 // Summaries lists the open transactions that visible admits.
-func (tr *Tracker) Summaries(visible func(database, user string) bool) []Summary {
+func (tr *Tracker) Summaries(visible func(database, account string) bool) []Summary {
 	var all []Summary
 	waits := tr.lockWaits()
 	for _, t := range tr.Open() {
 		database := t.request.Database
-		if t.hidden() || !visible(database, t.user) {
+		if t.hidden() || !visible(database, t.account) {
 			continue
 		}
 		sum := Summary{ID: t.ID(), Database: database, User: t.user, ElapsedMillis: time.Since(t.started).Milliseconds()}

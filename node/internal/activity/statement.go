@@ -31,7 +31,7 @@ func (s *Statement) Start(t *Transaction, text string, params *graph.Map) {
 		s.started = time.Now()
 	}
 	if t.waits != nil && t.request.QueryLog.Begins {
-		s.log("query begins")
+		s.logStart()
 	}
 }
 
@@ -76,13 +76,14 @@ func (s *Statement) End(rows int64, err error) {
 	}
 	if s.prepared != nil && t.number != 0 && origin == Direct && !t.request.Constituent && !t.hidden() {
 		t.tracker.Server.Metrics.Queries.Record(querystats.Execution{
-			Database: t.accountedTo(s.prepared), User: t.user, Statement: s.prepared.Source(),
+			Database: t.accountedTo(s.prepared), User: t.account, Statement: s.prepared.Source(),
 			Took: took, Rows: rows, Failed: err != nil,
 		})
 	}
 	if t.waits != nil {
 		s.logEnd(took, rows, err)
 	}
+	s.audit(err)
 }
 
 func (t *Transaction) observeLatency(took time.Duration) {

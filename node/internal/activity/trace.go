@@ -102,7 +102,7 @@ func (t *Transaction) describe(span telemetry.Span) {
 		span.Text(telemetry.KeyDatabase, database)
 	}
 	if t.request.Login != "" {
-		span.Text(telemetry.KeyUser, t.request.Login)
+		span.Text(telemetry.KeyUser, t.request.account())
 	}
 	if host, _, err := net.SplitHostPort(t.request.Client.Client); err == nil {
 		span.Text("client.address", host)

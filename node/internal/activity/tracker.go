@@ -2,6 +2,7 @@ package activity
 
 import (
 	"cmp"
+	"log/slog"
 	"maps"
 	"slices"
 	"strconv"
@@ -11,6 +12,7 @@ import (
 
 	"graticule/graphstore"
 	"graticule/node/internal/local"
+	"graticule/node/internal/securitylog"
 )
 
 // LockTable is the locks of one replica.
@@ -23,6 +25,8 @@ type LockTable interface {
 type Tracker struct {
 	Server     *local.Resources
 	LockTables func() []LockTable
+	Security   *securitylog.Log
+	QueryFile  *slog.Logger // nil: the query log is part of the server's
 
 	transactions, statements atomic.Uint64 // the last numbers given out
 

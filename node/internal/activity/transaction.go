@@ -1,6 +1,7 @@
 package activity
 
 import (
+	"cmp"
 	"context"
 	"sync/atomic"
 	"time"
@@ -10,7 +11,9 @@ import (
 	"graticule/bolt"
 	"graticule/catalog"
 	"graticule/graph"
+	"graticule/node/internal/auth"
 	"graticule/node/internal/observe"
+	"graticule/node/internal/securitylog"
 )
 
 // Origin says how a transaction reached this server.
@@ -44,7 +47,13 @@ type Request struct {
 	QueryLog QueryLog
 	// Constituent marks a part of a transaction on a composite database, which logs and counts the statements.
 	Constituent bool
+
+	Account      string // of Login (see auth.Principal.Account); "" if that is the same
+	Provider     string // that vouches for Login
+	Impersonated string
 }
+
+func (r *Request) account() string { return cmp.Or(r.Account, r.Login) }
 
 // Transaction is the record of one transaction: Start, then List if it begins, then End.
 type Transaction struct {
@@ -55,10 +64,15 @@ type Transaction struct {
 	waits   *observe.Waited     // nil unless the query log is on
 	latency prometheus.Observer // nil: looked up for each statement
 
+	uncommitted       []securitylog.Event // administration commands that wait for the outcome
+	commandsCommitted bool
+	ended             bool
+
 	// Set by List.
 	number     uint64
 	databaseID string
 	user       string
+	account    string // of user
 	ctx        context.Context
 	terminate  context.CancelCauseFunc
 
@@ -85,12 +99,10 @@ func (t *Transaction) SetDatabase(d *catalog.Database) {
 	t.request.Database, t.request.Exists, t.databaseID = d.Name, true, d.ID
 }
 
-// List makes the transaction visible. user is whose privileges it has, or "" for those of its login.
-func (t *Transaction) List(ctx context.Context, terminate context.CancelCauseFunc, user string) {
-	t.ctx, t.terminate, t.user = ctx, terminate, user
-	if user == "" {
-		t.user = t.request.Login
-	}
+// List makes the transaction visible. account is whose privileges it has, or "" for those of its login.
+func (t *Transaction) List(ctx context.Context, terminate context.CancelCauseFunc, account string) {
+	t.ctx, t.terminate, t.account = ctx, terminate, cmp.Or(account, t.request.account())
+	t.user = auth.NameOf(t.account)
 	t.number = t.tracker.transactions.Add(1)
 	t.tracker.add(t)
 }
@@ -98,6 +110,7 @@ func (t *Transaction) List(ctx context.Context, terminate context.CancelCauseFun
 // End ends the record; err is the transaction's outcome.
 func (t *Transaction) End(err error) {
 	t.endTrace(err)
+	t.auditEnd(err)
 	if t.number != 0 {
 		t.tracker.remove(t)
 	}

@@ -9,6 +9,7 @@ import (
 	"graticule/cypher/ast"
 	"graticule/cypher/notice"
 	"graticule/graph"
+	"graticule/node/internal/auth"
 	"graticule/node/internal/local"
 	"graticule/status"
 )
@@ -26,7 +27,7 @@ func (a *administration) createUser(cmd *ast.CreateUser) (outcome, error) {
 		return outcome{}, nil
 	case old != nil && !cmd.OrReplace:
 		return outcome{}, status.New(status.ArgumentError, "42N12", "Failed to create the specified user '%s': User already exists.", who)
-	case old != nil && a.t.Principal().Name == who:
+	case old != nil && a.isSelf(who):
 		return outcome{}, status.New(status.ArgumentError, "42N99", "Failed to replace the specified user '%s': Deleting yourself is not allowed.", who)
 	}
 	u := catalog.User{Name: who, ID: local.NewUUID(), ChangeRequired: true}
@@ -69,7 +70,7 @@ func (a *administration) alterUser(cmd *ast.AlterUser) (outcome, error) {
 		return outcome{}, nil
 	case old == nil:
 		return outcome{}, status.New(status.ArgumentError, "42N09", "Failed to alter the specified user '%s': User does not exist.", who)
-	case cmd.Suspended != nil && *cmd.Suspended && a.t.Principal().Name == who:
+	case cmd.Suspended != nil && *cmd.Suspended && a.isSelf(who):
 		return outcome{}, status.New(status.ArgumentError, "42N98", "Failed to alter the specified user '%s': Changing your own activation status is not allowed.", who)
 	}
 	u := *old
@@ -86,7 +87,7 @@ func (a *administration) alterUser(cmd *ast.AlterUser) (outcome, error) {
 func (a *administration) dropUser(cmd *ast.DropUser) (outcome, error) {
 	who := a.name(cmd.Name)
 	switch {
-	case a.t.Principal().Name == who:
+	case a.isSelf(who):
 		return outcome{}, status.New(status.ArgumentError, "42N99", "Failed to delete the specified user '%s': Deleting yourself is not allowed.", who)
 	case a.state.Users[who] == nil && cmd.IfExists:
 		return outcome{}, nil
@@ -113,6 +114,10 @@ func (a *administration) renameUser(cmd *ast.RenameUser) (outcome, error) {
 }
 
 func (a *administration) setOwnPassword(from, to graph.Value) (outcome, error) {
+	if p := a.t.Principal(); p.Provider != auth.ProviderNative && p.Provider != "" {
+		return outcome{}, status.New(status.ArgumentError, "42NFF",
+			"User '%s' failed to alter their own password: it is kept by the auth provider '%s'.", p.Name, p.Provider)
+	}
 	if a.state.Users[a.t.Principal().Name] == nil {
 		return outcome{}, status.New(status.ArgumentError, "22N00", "Nobody is logged in whose password could be changed.")
 	}
@@ -181,14 +186,11 @@ func (a *administration) checkPassword(v graph.Value) error {
 	return nil
 }
 
-// native is the only provider of authentication.
-const native = "native"
+const native = auth.ProviderNative
 
 func (a *administration) changeUser(u *catalog.User, c *ast.UserChange) error {
-	for _, provider := range c.Auth {
-		if provider != native {
-			return status.New(status.UnsupportedOperation, "51N26", "`SET AUTH '%s'` is not available: users log in with passwords, of the auth provider 'native'.", provider)
-		}
+	if err := a.changeLinks(u, c); err != nil {
+		return err
 	}
 	if c.RemoveAllAuth || slices.Contains(names(c.RemoveAuth, a.params), native) {
 		u.Hash, u.ChangeRequired = "", true
@@ -217,7 +219,10 @@ func (a *administration) changeUser(u *catalog.User, c *ast.UserChange) error {
 	if c.Home != nil {
 		u.Home = a.name(*c.Home)
 	}
-	if u.Hash == "" {
+	if u.Hash == "" && c.ChangeRequired != nil && len(u.Links) > 0 {
+		return status.New(status.ArgumentError, "42N97", "Clause `SET PASSWORD` is mandatory for auth provider `native`.")
+	}
+	if u.Hash == "" && len(u.Links) == 0 {
 		return status.New(status.ArgumentError, "42N96", "User has no auth provider. Add at least one auth provider for the user or consider suspending them.")
 	}
 	return nil

@@ -15,22 +15,42 @@ import (
 // users gives the users, or the one whose rights the transaction has.
 func (c *commander) users(current, withAuth bool) [][]graph.Value {
 	state := c.view()
+	shown := slices.Sorted(maps.Keys(state.Users))
+	if current {
+		shown = []string{c.t.Actor()}
+	}
 	var rows [][]graph.Value
-	for _, u := range state.Users {
-		if current && c.t.Actor() != u.Name {
+	for _, name := range shown {
+		u := state.Users[name]
+		if current {
+			u = c.userNamed(state, name)
+		}
+		if u == nil {
 			continue
 		}
-		row := []graph.Value{graph.String(u.Name), graph.Strings(shownRoles(state, u)), graph.Bool(u.ChangeRequired), graph.Bool(u.Suspended), textOrNull(u.Home)}
-		if withAuth {
-			auth := graph.NewMap(2)
-			auth.Put("password", graph.String("***"))
-			auth.Put("changeRequired", graph.Bool(u.ChangeRequired))
-			row = append(row, graph.String(native), graph.MapOf(auth))
+		changeRequired := graph.Null
+		if u.Hash != "" {
+			changeRequired = graph.Bool(u.ChangeRequired)
 		}
-		rows = append(rows, row)
+		row := []graph.Value{graph.String(u.Name), graph.Strings(shownRoles(state, u)), changeRequired, graph.Bool(u.Suspended), textOrNull(u.Home)}
+		if !withAuth {
+			rows = append(rows, row)
+			continue
+		}
+		for _, columns := range authColumns(u) {
+			rows = append(rows, slices.Concat(row, columns))
+		}
 	}
-	SortByFirst(rows)
 	return rows
+}
+
+// userNamed returns a user of the catalog or, for the caller's own name, the caller with the roles that an external
+// provider has given.
+func (c *commander) userNamed(state *catalog.State, name string) *catalog.User {
+	if p, g := c.t.Principal(), c.t.Grants(); p.External != nil && name == p.Name && g.Account() == p.Account() {
+		return g.User
+	}
+	return state.Users[name]
 }
 
 // shownRoles gives the roles of a user; before there are any, everybody is admin.
@@ -92,7 +112,7 @@ func (c *commander) privileges(cmd *ast.Show, params *graph.Map) ([][]graph.Valu
 	var rows [][]graph.Value
 	seen := map[string]bool{}
 	for _, who := range users {
-		u := state.Users[who]
+		u := c.userNamed(state, who)
 		if cmd.Of == "USER" && u == nil {
 			continue
 		}

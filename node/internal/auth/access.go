@@ -41,6 +41,12 @@ func (n *Authenticator) Grants(name string) (*Grants, error) {
 	if u == nil || u.Suspended {
 		return nil, Expired()
 	}
+	g := newGrants(state, u)
+	n.grants.Store(name, g)
+	return g, nil
+}
+
+func newGrants(state *catalog.State, u *catalog.User) *Grants {
 	g := &Grants{state: state, User: u, Pinned: u.Pinned, rights: map[string]*guard.Rights{}, enters: map[string]bool{}}
 	if state.Roles != nil { // a cluster of an earlier version lets everybody do everything until its leader has set up the roles
 		g.Roles = RolesOf(u)
@@ -60,8 +66,7 @@ func (n *Authenticator) Grants(name string) (*Grants, error) {
 	if d := state.Resolve(home); d != nil {
 		g.Home = d.ID
 	}
-	n.grants.Store(name, g)
-	return g, nil
+	return g
 }
 
 // Expired makes drivers log in again, which then tells what is wrong.

@@ -9,17 +9,17 @@ func (g *Grants) MayAccess(database string) bool {
 	return d != nil && g.Enter(d) == nil
 }
 
-// MaySeeActivity reports whether the user may see the transactions, traces and statistics of a user in a database.
-// Either name is empty if it is unknown.
-func (g *Grants) MaySeeActivity(database, user string) bool {
+// MaySeeActivity reports whether the user may see the transactions, traces and statistics of an account in a
+// database. Either name is empty if it is unknown.
+func (g *Grants) MaySeeActivity(database, account string) bool {
 	switch {
 	case g.Set == nil || g.Set.SeesAllTransactions():
 		return true
-	case user == g.User.Name:
+	case account == g.Account():
 		return database == "" || g.MayAccess(database)
-	case user == "" || !g.MayAccess(database):
+	case account == "" || !g.MayAccess(database):
 		return false
 	}
 	d := g.state.Find(database)
-	return g.Set.Transactions("show_transaction", database, user, d != nil && d.ID == g.Home)
+	return g.Set.Transactions("show_transaction", database, NameOf(account), d != nil && d.ID == g.Home)
 }

@@ -2,6 +2,7 @@ package auth
 
 import (
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"graticule/catalog"
@@ -15,6 +16,10 @@ type Authenticator struct {
 	verify catalog.Verifier
 	locks  Lockout
 	grants sync.Map // what users may do, by name: *grants
+
+	providers     atomic.Pointer[providers]
+	reconfiguring sync.Mutex // serializes the writers of providers
+	external      atomic.Pointer[externalCache]
 }
 
 // Deps is what an Authenticator needs from the rest of the server. It is set once, before first use.

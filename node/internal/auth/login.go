@@ -2,11 +2,9 @@ package auth
 
 import (
 	"maps"
-	"net"
 	"sync"
 	"time"
 
-	"graticule/catalog"
 	"graticule/status"
 )
 
@@ -71,35 +69,6 @@ func (l *Lockout) reset(key string) {
 	delete(l.failed, key)
 }
 
-// Authenticate checks the password of a user who connects from an address.
-func (n *Authenticator) Authenticate(name, password, client string) (*catalog.User, error) {
-	host, _, err := net.SplitHostPort(client)
-	if err != nil {
-		host = client
-	}
-	key := name + "\x00" + host
-	if n.locks.locked(key) {
-		return nil, tooManyFailures()
-	}
-	state, _ := n.Catalog.State()
-	u := state.Users[name]
-	hash := ""
-	if u != nil {
-		hash = u.Hash
-	}
-	if !n.verify.Verify(hash, password) || u.Suspended {
-		if n.locks.fail(key) {
-			n.Log.Warn("a user is locked out for a while after failed logins", "user", name, "client", host, "failures", n.Config.LoginsFailuresMax)
-		}
-		return nil, unauthorized()
-	}
-	if n.locks.locked(key) { // one of many guesses made at once
-		return nil, tooManyFailures()
-	}
-	n.locks.reset(key)
-	return u, nil
-}
-
 // Init applies the limits on failed logins.
 func (n *Authenticator) Init() {
 	n.locks.limits = lockoutLimits{FailuresMax: n.Config.LoginsFailuresMax, LockTime: n.Config.LoginsLockTime}
@@ -115,8 +84,16 @@ func (n *Authenticator) VerifyPassword(hash, password string) bool {
 	return n.verify.Verify(hash, password)
 }
 
-// ClearCache forgets the logins that were verified.
-func (n *Authenticator) ClearCache() { n.verify.Forget() }
+// ClearCache forgets the logins that were verified, and the roles that sessions have from the directory.
+func (n *Authenticator) ClearCache() {
+	n.verify.Forget()
+	n.reconfiguring.Lock()
+	defer n.reconfiguring.Unlock()
+	if next := *n.providers.Load(); next.directory != nil {
+		next.directory = next.directory.WithoutCache()
+		n.providers.Store(&next)
+	}
+}
 
 func unauthorized() error {
 	return status.New(status.Unauthorized, "42NFF", "The client is unauthorized due to authentication failure.")

@@ -79,7 +79,7 @@ func (s *Service) Terminate(r *http.Request, _ *auth.Grants) (any, error) {
 		if server.Name != name {
 			continue
 		}
-		done, err := ask[bool](r.Context(), s, server, question{Kind: "terminate", User: userOf(r), ID: id})
+		done, err := ask[bool](r.Context(), s, server, question{Kind: "terminate", caller: callerOf(r), ID: id})
 		if err != nil {
 			return nil, status.New(status.DatabaseUnavailable, "08N09", "Server '%s' did not answer: %v", name, err)
 		}

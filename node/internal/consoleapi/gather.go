@@ -13,6 +13,7 @@ import (
 	"graticule/catalog"
 	"graticule/node/internal/peer"
 	"graticule/region"
+	"graticule/replication"
 	"graticule/telemetry"
 )
 
@@ -26,8 +27,8 @@ const (
 
 // question is the payload of the peer operation.
 type question struct {
-	Kind     string          `json:"kind"`
-	User     string          `json:"user"`
+	Kind string `json:"kind"`
+	caller
 	Database string          `json:"database,omitempty"`
 	ID       string          `json:"id,omitempty"` // of a trace or a transaction
 	Stage    string          `json:"stage,omitempty"`
@@ -56,7 +57,7 @@ func (s *Service) Inspect(_ context.Context, req peer.Request) (any, error) {
 }
 
 func (s *Service) answer(q question) (any, error) {
-	g, err := s.grants(q.User)
+	g, err := s.grants(q.caller)
 	if err != nil {
 		return nil, err
 	}
@@ -91,6 +92,9 @@ func ask[T any](ctx context.Context, s *Service, server *catalog.Server, q quest
 	if !s.alive(server.ID) {
 		return out, fmt.Errorf("server %s is unavailable", server.Name)
 	}
+	if state, _ := s.Catalog.State(); q.Principal != nil && state.Level() < replication.Level3 {
+		return out, state.Require(replication.Level3, "asking other servers for a user of OIDC or LDAP")
+	}
 	payload, err := json.Marshal(q)
 	if err != nil {
 		return out, fmt.Errorf("encode the question: %w", err)
@@ -109,7 +113,7 @@ func (s *Service) alive(server string) bool {
 // gather asks all servers as the request's user, within the request's region and database filters.
 func gather[T any](s *Service, r *http.Request, q question) gathered[T] {
 	filter := r.URL.Query()
-	q.User, q.Database = userOf(r), filter.Get("database")
+	q.caller, q.Database = callerOf(r), filter.Get("database")
 	out := gathered[T]{Items: []T{}, Unreachable: []string{}}
 	var mu sync.Mutex
 	var wg sync.WaitGroup

@@ -32,6 +32,7 @@ type Peers interface {
 // Auth is the part of auth.Authenticator that this package calls.
 type Auth interface {
 	Grants(name string) (*auth.Grants, error)
+	Authorize(p *auth.Principal, impersonated string) (*auth.Grants, error)
 }
 
 // Sessions is the part of activity.Tracker that this package calls.
@@ -47,7 +48,7 @@ type Endpoint func(*http.Request, *auth.Grants) (any, error)
 func (s *Service) Handler(endpoint Endpoint) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		var body any
-		g, err := s.grants(userOf(r))
+		g, err := s.grants(callerOf(r))
 		if err == nil {
 			body, err = endpoint(r, g)
 		}
@@ -65,16 +66,40 @@ func (s *Service) Handler(endpoint Endpoint) http.HandlerFunc {
 	}
 }
 
-func userOf(r *http.Request) string {
-	user, _, _ := r.BasicAuth()
-	return user
+type principalKey struct{}
+
+// WithPrincipal returns the context of a request by p.
+func WithPrincipal(ctx context.Context, p auth.Principal) context.Context {
+	return context.WithValue(ctx, principalKey{}, p)
 }
 
-func (s *Service) grants(user string) (*auth.Grants, error) {
+// caller is who asks, as other servers are told.
+type caller struct {
+	User      string          `json:"user"`
+	Principal json.RawMessage `json:"principal,omitempty"` // of a user with an external provider
+}
+
+func callerOf(r *http.Request) caller {
+	p, _ := r.Context().Value(principalKey{}).(auth.Principal)
+	c := caller{User: p.Account()}
+	if p.External != nil {
+		c.Principal = p.Encode()
+	}
+	return c
+}
+
+func (s *Service) grants(c caller) (*auth.Grants, error) {
 	if s.NoAuth {
 		return auth.Everything, nil
 	}
-	return s.Auth.Grants(user)
+	if c.Principal == nil {
+		return s.Auth.Grants(c.User)
+	}
+	p, err := auth.DecodePrincipal(c.Principal)
+	if err != nil {
+		return nil, err
+	}
+	return s.Auth.Authorize(&p, "")
 }
 
 func invalid(format string, args ...any) error {

@@ -3,11 +3,8 @@ package httpapi
 import (
 	"net/http"
 	"net/url"
-	"strings"
 
 	"graticule/node/internal/auth"
-	"graticule/node/internal/observe"
-	"graticule/telemetry"
 )
 
 // consoleRoutes serve the web console. Its API filters every answer by the user's privileges.
@@ -28,15 +25,8 @@ func (n *Server) consoleRoutes() []httpRoute {
 
 func mayShowServers(g *auth.Grants, _ *http.Request) error { return g.DBMS("show_server") }
 
-// evenIfExpired admits all who can log in, including those who must change their password.
-func (n *Server) evenIfExpired(h http.Handler) http.Handler { return n.whenReady(n.Query.LoggedIn(h)) }
-
-// serveQuery serves the query APIs within the caller's trace, and names the server that answers.
+// serveQuery serves the query APIs, and names the server that answers.
 func (n *Server) serveQuery(w http.ResponseWriter, r *http.Request) {
-	if header := r.Header.Get("Traceparent"); header != "" {
-		state := strings.Join(r.Header.Values("Tracestate"), ",")
-		r = r.WithContext(observe.WithTraceparent(r.Context(), telemetry.WithTracestate(header, state)))
-	}
 	w.Header().Set("Graticule-Server", url.PathEscape(n.Name()))
 	n.Query.ServeHTTP(w, r)
 }

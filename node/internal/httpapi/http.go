@@ -20,17 +20,21 @@ import (
 func (n *Server) serveDiscovery(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Vary", "Accept")
 	if strings.Contains(r.Header.Get("Accept"), "text/html") { // a browser; drivers and load balancers ask for JSON or for anything
-		n.Console.ServePage(w, r)
+		n.Console.ServePageWith(w, r, n.tokenEndpoints())
 		return
 	}
 	host := "http://" + n.Config.HTTPAdvertised
 	if r.TLS != nil { // the plain port may be closed
 		host = "https://" + n.Config.HTTPSAdvertised
 	}
-	writeJSON(w, map[string]string{
+	document := map[string]any{
 		"bolt_routing": "neo4j://" + n.Config.BoltAdvertised, "bolt_direct": "bolt://" + n.Config.BoltAdvertised, "query": host + "/db/{databaseName}/query/v2", "transaction": host + "/db/{databaseName}/tx", "dbms/cluster": host + "/dbms/cluster",
 		"db/cluster": host + "/db/{databaseName}/cluster", "neo4j_version": local.Neo4jVersion, "neo4j_edition": "enterprise",
-	})
+	}
+	if providers := n.Auth.Listings(); len(providers) > 0 && !n.Config.NoAuth {
+		document["auth_config"] = map[string]any{"oidc_providers": providers}
+	}
+	writeJSON(w, document)
 }
 
 // serveLive answers as long as the process serves HTTP: a restart does not help a server that waits for a quorum.

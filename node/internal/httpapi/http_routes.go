@@ -1,15 +1,12 @@
 package httpapi
 
 import (
-	"context"
-	"encoding/json"
 	"net/http"
 	"slices"
 
 	"graticule/node/internal/auth"
 	"graticule/node/internal/diagnostics"
-	"graticule/node/internal/failure"
-	"graticule/status"
+	"graticule/node/internal/securitylog"
 )
 
 // httpRoute is one route of the HTTP and HTTPS ports.
@@ -37,11 +34,11 @@ func (n *Server) Routes() []httpRoute {
 		{"GET /{$}", public, n.serveDiscovery},
 		{"GET /dbms/cluster/status", n.statusReaders(anyUser), n.allCopies}, // filtered by database
 		{"GET /metrics", n.users(anyUser), n.MetricsHandler().ServeHTTP},    // filtered by database
-		{"GET /db/{database}/backup", n.users(mayBackUp), n.serveBackup},
+		{"GET /db/{database}/backup", n.users(mayBackUp), n.audited(securitylog.Backup, n.serveBackup)},
 		{"POST /db/{database}/backup/stored", n.users(mayBackUp), n.backupStored},
 		{"POST /db/system/backup/stored", n.users(mayBackUpSystem), n.backupStored},
-		{"GET /db/system/backup", n.users(mayBackUpSystem), n.serveSystemBackup},
-		{"POST /db/system/restore", n.users(mayRestoreSystem), n.restoreSystem},
+		{"GET /db/system/backup", n.users(mayBackUpSystem), n.audited(securitylog.Backup, n.serveSystemBackup)},
+		{"POST /db/system/restore", n.users(mayRestoreSystem), n.audited(securitylog.Restore, n.restoreSystem)},
 		{"GET /diagnostics", n.users(mayDiagnose), n.serveDiagnostics},
 		{"GET /diagnostics/profiles/{name}", n.users(mayDiagnose), diagnostics.ServeProfile},
 		{"GET /traces", n.users(mayReadTraces), n.listTraces},
@@ -57,7 +54,7 @@ func (n *Server) Routes() []httpRoute {
 func (n *Server) Handler() http.Handler {
 	mux := http.NewServeMux()
 	for _, route := range n.Routes() {
-		mux.Handle(route.Pattern, route.access(route.serve))
+		mux.Handle(route.Pattern, traced(route.access(route.serve)))
 	}
 	probes := map[string]bool{}
 	for _, route := range n.probeRoutes() {
@@ -89,37 +86,6 @@ func (n *Server) statusReaders(may permission) httpAccess {
 		return n.whenReady
 	}
 	return n.users(may)
-}
-
-// users admits those who log in with a password that has not expired and have a permission.
-func (n *Server) users(may permission) httpAccess {
-	if n.Config.NoAuth {
-		return n.whenReady
-	}
-	return func(h http.Handler) http.Handler {
-		return n.whenReady(n.Query.LoggedIn(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			user, _, _ := r.BasicAuth()
-			g, err := n.Auth.Grants(user)
-			if err == nil && g.User.ChangeRequired {
-				err = status.New(status.CredentialsExpired, "42NFF", "The password must be changed first: run "+
-					"ALTER CURRENT USER SET PASSWORD FROM 'current password' TO 'new password' on the system database.")
-			}
-			if err == nil {
-				err = may(g, r)
-			}
-			if err != nil {
-				writeForbidden(w, failure.Of(err))
-				return
-			}
-			h.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), grantsKey{}, g)))
-		})))
-	}
-}
-
-func writeForbidden(w http.ResponseWriter, e *status.Error) {
-	w.Header().Set("Content-Type", "application/json")
-	w.WriteHeader(http.StatusForbidden)
-	_ = json.NewEncoder(w).Encode(map[string]any{"errors": []map[string]string{{"code": e.Code, "message": e.Message}}})
 }
 
 type grantsKey struct{}

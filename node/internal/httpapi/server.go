@@ -10,9 +10,11 @@ import (
 	"graticule/node/internal/consoleapi"
 	"graticule/node/internal/diagnostics"
 	"graticule/node/internal/local"
+	"graticule/node/internal/oidc"
 	"graticule/node/internal/peer"
 	"graticule/node/internal/readiness"
 	"graticule/node/internal/replica"
+	"graticule/node/internal/securitylog"
 	"graticule/queryapi"
 	"graticule/replication"
 	"graticule/replication/consensus"
@@ -38,6 +40,7 @@ type Deps struct {
 	MetricsHandler func() http.Handler
 	Quorum         *readiness.Quorum
 	Diagnose       func(show func(setting string) bool) diagnostics.Report
+	Security       *securitylog.Log
 	Config         Config
 }
 
@@ -48,7 +51,8 @@ type Peers interface {
 
 // Auth is the part of auth.Authenticator that this package calls.
 type Auth interface {
-	Grants(name string) (*auth.Grants, error)
+	Authorize(p *auth.Principal, impersonated string) (*auth.Grants, error)
+	Listings() []oidc.Listing
 }
 
 // System is the part of system.Database that this package calls.

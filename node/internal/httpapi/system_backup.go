@@ -101,8 +101,7 @@ func (n *Server) restoreSystem(w http.ResponseWriter, r *http.Request) {
 		case err != nil:
 			http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		default:
-			user, _, _ := r.BasicAuth()
-			n.Log.Info("restored users, roles and aliases", "user", user)
+			n.Log.Info("restored users, roles and aliases", "user", actorOf(r).User)
 			writeJSON(w, map[string][]string{"skipped": skipped})
 		}
 		return

@@ -61,7 +61,7 @@ func (s *Scheduler) runOnce(j *job) (sum int64, err error) {
 		return 0, errDropped
 	}
 	cfg.Metadata.Put("apocJob", graph.String(j.Name))
-	if j.actor != j.user.Name {
+	if j.actor != j.user.Account() {
 		cfg.ImpersonatedUser = j.actor
 	}
 	session := s.cfg.Session(j.user, bolt.ConnInfo{ID: "apoc-job", Began: time.Now()})

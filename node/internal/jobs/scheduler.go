@@ -37,7 +37,6 @@ type Config struct {
 // Caller is the transaction that calls a procedure.
 type Caller interface {
 	Principal() auth.Principal
-	Actor() string
 	Grants() *auth.Grants
 	DisableReplay()
 }
@@ -61,7 +60,7 @@ type job struct {
 	apoc.Job
 	databaseID string
 	user       auth.Principal
-	actor      string        // whose privileges apply; "" without authentication
+	actor      string        // the account whose privileges apply; "" without authentication
 	cancelled  chan struct{} // closed when it is removed from the list
 	ended      time.Time
 }
@@ -99,7 +98,7 @@ func (s *Scheduler) Submit(c *exec.ProcedureContext, spec apoc.Job) error {
 	}
 	caller.DisableReplay()
 	spec.Name, spec.Statement, spec.Parameters = strings.Clone(spec.Name), strings.Clone(spec.Statement), cloned(parameters).AsMap()
-	j := &job{Job: spec, databaseID: c.Functions().DatabaseID, user: caller.Principal(), actor: caller.Actor(), cancelled: make(chan struct{})}
+	j := &job{Job: spec, databaseID: c.Functions().DatabaseID, user: caller.Principal(), actor: caller.Grants().Account(), cancelled: make(chan struct{})}
 	s.listed[jobKey{j.databaseID, j.Name}] = j
 	s.active, s.bytes = s.active+1, s.bytes+size
 	s.workers.Go(func() {
@@ -158,8 +157,8 @@ func (s *Scheduler) remove(c *exec.ProcedureContext, name string) (*job, error) 
 // allowed tells whether the job is the caller's own, or the caller has a privilege on the transactions of its user.
 func (s *Scheduler) allowed(c *exec.ProcedureContext, j *job, action string) bool {
 	g := c.Server.(Caller).Grants()
-	return g.Set == nil || g.User.Name == j.actor ||
-		g.Set.Transactions(action, s.cfg.DatabaseName(j.databaseID), j.actor, j.databaseID == g.Home)
+	return g.Set == nil || g.Account() == j.actor ||
+		g.Set.Transactions(action, s.cfg.DatabaseName(j.databaseID), auth.NameOf(j.actor), j.databaseID == g.Home)
 }
 
 // forgetEnded unlists the jobs that ended long ago, or all ended ones when there are too many; the caller holds mu.

@@ -39,6 +39,9 @@ type Request struct {
 	UserID       string `json:"userId"`
 	Impersonated string `json:"impersonated,omitempty"`
 
+	// Principal replaces User and UserID for a user with an external provider; from format level 3.
+	Principal json.RawMessage `json:"principal,omitempty"`
+
 	Explicit  bool           `json:"explicit,omitempty"`
 	Implicit  bool           `json:"implicit,omitempty"` // an explicit one that may commit batches; from format level 3
 	Read      bool           `json:"read,omitempty"`

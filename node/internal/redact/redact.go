@@ -51,7 +51,7 @@ func firstSign(text string) int {
 func Statement(text string) (shown string, secret bool) {
 	end := firstSign(text)
 	if end < 0 {
-		return text, false
+		return Tokens(text), false
 	}
 	for _, version := range []int{5, 25} {
 		if _, err := parser.Parse(text, parser.Config{Version: version}); err == nil {
@@ -62,7 +62,7 @@ func Statement(text string) (shown string, secret bool) {
 	if quote := strings.IndexAny(text[:end], `'"`); quote >= 0 {
 		end = quote
 	}
-	return strings.TrimSpace(text[:end]) + " " + quotedMask, true
+	return Tokens(strings.TrimSpace(text[:end])) + " " + quotedMask, true
 }
 
 // Map returns a copy of m without the values whose key or content suggests a secret, at any depth.
@@ -87,6 +87,7 @@ func value(v graph.Value) graph.Value {
 		if firstSign(v.AsString()) >= 0 {
 			return graph.String(mask)
 		}
+		return graph.String(Tokens(v.AsString()))
 	case graph.KindMap:
 		return graph.MapOf(Map(v.AsMap()))
 	case graph.KindList:

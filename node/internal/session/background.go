@@ -9,7 +9,7 @@ import (
 // BackgroundSession opens a session without a connection for a user who has logged in before. Each of its transactions
 // checks the user against the catalog.
 func (m *Manager) BackgroundSession(user auth.Principal, info bolt.ConnInfo) bolt.Session {
-	s := &session{m: m, client: activity.Client{ConnInfo: info}, principal: user}
-	s.name.Store(&user.Name)
+	s := &session{m: m, client: activity.Client{ConnInfo: info}}
+	s.setPrincipal(user)
 	return s
 }

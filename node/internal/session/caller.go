@@ -42,7 +42,14 @@ func (t *transaction) Region() string { return t.session.region() }
 
 func (t *transaction) Applied() replication.Position          { return t.session.m.Catalog.Applied() }
 func (t *transaction) EmptyStore() (*graphstore.Store, error) { return t.session.m.emptyStore() }
-func (t *transaction) CommitDraft() error                     { return t.session.m.Admin.CommitDraft(t.scope.Context, t) }
+
+func (t *transaction) CommitDraft() error {
+	err := t.session.m.Admin.CommitDraft(t.scope.Context, t)
+	if err == nil {
+		t.record.CommandsCommitted()
+	}
+	return err
+}
 
 func (t *transaction) Principal() auth.Principal                { return t.session.principal }
 func (t *transaction) Actor() string                            { return t.scope.Grants.Name() }

@@ -10,6 +10,7 @@ import (
 	"graticule/cypher/fn"
 	"graticule/graph"
 	"graticule/node/internal/activity"
+	"graticule/node/internal/auth"
 )
 
 // connectionProcedures list and end the connections of clients.
@@ -35,12 +36,7 @@ func (m *Manager) connectionProcedures() []*exec.Procedure {
 }
 
 // username is who is logged in, "" when nobody is.
-func (s *session) username() string {
-	if name := s.name.Load(); name != nil {
-		return *name
-	}
-	return ""
-}
+func (s *session) username() string { return auth.NameOf(s.Account()) }
 
 // connections gives the sessions on connections that a transaction's user may see
 // (end): their own, and those of others by privilege.
@@ -48,7 +44,7 @@ func (m *Manager) connections(t *transaction, action string) []*session {
 	var out []*session
 	m.sessions.Range(func(k, _ any) bool {
 		x := k.(*session)
-		if x.client.Kill != nil && (x.username() == t.record.User() || t.Grants().Set == nil || t.Grants().Set.Transactions(action, "*", x.username(), false)) {
+		if x.client.Kill != nil && (x.Account() == t.Grants().Account() || t.Grants().Set == nil || t.Grants().Set.Transactions(action, "*", x.username(), false)) {
 			out = append(out, x)
 		}
 		return true

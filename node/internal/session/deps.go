@@ -37,7 +37,8 @@ type Peers interface {
 
 // Auth is the part of auth.Authenticator that this package calls.
 type Auth interface {
-	Authenticate(name string, password string, client string) (*catalog.User, error)
+	LogInWithPassword(ctx context.Context, name, password, client string) (auth.Principal, error)
+	LogInWithToken(ctx context.Context, token string) (auth.Principal, error)
 	DatabaseOf(name string, g *auth.Grants) (*catalog.Database, error)
 	Authorize(p *auth.Principal, impersonated string) (*auth.Grants, error)
 	VisibleDatabase(name string, g *auth.Grants) (*catalog.Database, error)

@@ -48,5 +48,11 @@ func (m *Manager) accept(ctx context.Context, req *proxy.Request) (proxy.Accepte
 			RoutingContext: map[string]string{"region": req.Region},
 		}},
 	}
+	if req.Principal != nil {
+		var err error
+		if s.principal, err = auth.DecodePrincipal(req.Principal); err != nil {
+			return proxy.Accepted{}, err
+		}
+	}
 	return proxy.Accepted{Session: s, Database: def.Name, Leader: replica.LeaderHint()}, nil
 }

@@ -43,10 +43,16 @@ func (t *transaction) Forward(s txn.Statement) (txn.ForwardReply, error) {
 	}
 	fields := []graph.Value{
 		graph.String(s.Text), graph.MapOf(s.Params), graph.String(t.record.MetadataText(txn.IdempotencyKey)),
-		graph.String(t.Actor()),
+		graph.String(t.Grants().Account()),
 	}
 	if t.replica.Store.Capture().On() {
 		fields = append(fields, graph.Bytes(t.scope.Describe()))
+	}
+	if p := t.Principal(); p.External != nil && t.Grants().Account() == p.Account() { // not impersonating
+		if !t.session.routable() {
+			return txn.ForwardReply{}, txn.ErrNotForwarded
+		}
+		fields = append(fields, graph.String(string(p.Encode())))
 	}
 	f, err := t.askLeader(graph.List(fields))
 	if err != nil {
@@ -123,6 +129,10 @@ func (m *Manager) RunFor(ctx context.Context, req peer.Request) (any, error) {
 	in := packstream.Decoder{B: req.Payload, UTC: true, Servers: true}
 	fields := in.Value().AsList() // text, parameters, idempotency key and, from all but the first servers, the user
 	var description []byte        // follows them while changes are captured
+	var principal []byte          // comes last, for a user with an external provider
+	if last := len(fields) - 1; last >= 4 && fields[last].Kind() == graph.KindString {
+		fields, principal = fields[:last], []byte(fields[last].AsString())
+	}
 	if len(fields) == 5 && fields[4].Kind() == graph.KindBytes {
 		fields, description = fields[:4], fields[4].AsBytes()
 	}
@@ -136,7 +146,12 @@ func (m *Manager) RunFor(ctx context.Context, req peer.Request) (any, error) {
 		cfg.Metadata.Put(txn.IdempotencyKey, fields[2])
 	}
 	s := &session{m: m, client: activity.Client{Origin: activity.Forwarded, Parent: req.Span}}
-	if len(fields) == 4 && fields[3].Kind() == graph.KindString && fields[3].AsString() != "" {
+	if principal != nil {
+		var err error
+		if s.principal, err = auth.DecodePrincipal(principal); err != nil {
+			return nil, err
+		}
+	} else if len(fields) == 4 && fields[3].Kind() == graph.KindString && fields[3].AsString() != "" {
 		state, _ := m.Catalog.State()
 		user := state.Users[fields[3].AsString()]
 		if user == nil { // this server's catalog is behind, or the user is gone

@@ -53,7 +53,8 @@ func (g *gateway) suspects(server string) bool {
 // routesOnServer reports whether the client reached this server by chance, not by a routing table or a bolt:// address.
 func (s *session) routesOnServer() bool {
 	route := s.client.RoutingContext
-	return (route != nil || s.client.Protocol == "http") && s.m.Routing().RoutesOnServer(route["address"]) && s.m.Proxies()
+	return (route != nil || s.client.Protocol == "http") && s.m.Routing().RoutesOnServer(route["address"]) && s.m.Proxies() &&
+		s.routable()
 }
 
 // Proxies reports whether this server can run transactions on others.
@@ -76,6 +77,8 @@ func (t *transaction) mayProxy() error {
 	switch obstacle := m.proxyObstacle(); {
 	case t.session.client.Origin != activity.Direct:
 		return notHosted(t.Database())
+	case obstacle == "" && !t.session.routable():
+		return errExternalRouting
 	case obstacle == "":
 		return nil
 	case m.Replicas.Get(t.scope.Database.ID) != nil:
@@ -153,13 +156,16 @@ func (t *transaction) proxyRequest() proxy.Request {
 	s, cfg := t.session, &t.config
 	req := proxy.Request{
 		Database: t.scope.Database.ID, CatalogIndex: s.m.Catalog.Applied().Index,
-		User: s.principal.Name, UserID: s.principal.ID, Impersonated: cfg.ImpersonatedUser,
+		User: s.principal.Account(), UserID: s.principal.ID, Impersonated: cfg.ImpersonatedUser,
 		Explicit: t.scope.Mode != txn.AutoCommit, Read: cfg.Read, Secondary: t.pinned,
 		Implicit:  t.scope.Mode == txn.Implicit && s.m.FormatLevel() >= replication.Level3,
 		Strict:    t.pinned || s.client.RoutingContext["region"] == "",
 		Bookmarks: cfg.Bookmarks, Metadata: proxy.Map{Values: t.record.Metadata()},
 		Connection: s.client.ID, Client: s.client.Client, Gateway: s.client.Server, Region: s.region(),
 		Span: observe.SpanIDs(t.scope.Context), Constituent: string(s.part),
+	}
+	if s.principal.External != nil {
+		req.Principal = s.principal.Encode()
 	}
 	if cfg.HasTimeout {
 		req.Timeout = new(cfg.Timeout)

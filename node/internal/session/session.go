@@ -12,7 +12,6 @@ import (
 	"graticule/node/internal/auth"
 	"graticule/node/internal/composite"
 	"graticule/node/internal/txn"
-	"graticule/status"
 )
 
 // session is a client's connection, or the work that another server does here for one.
@@ -20,7 +19,8 @@ type session struct {
 	m         *Manager
 	client    activity.Client
 	principal auth.Principal
-	name      atomic.Pointer[string] // of the principal, for other goroutines
+	account   atomic.Pointer[string] // of the principal, for other goroutines
+	acting    string                 // whom it has impersonated last
 
 	strict   bool     // see txn.Scope.Strict
 	pinned   bool     // the gateway has asked for a secondary
@@ -28,52 +28,6 @@ type session struct {
 
 	part        composite.Reads // "" unless its transaction is on a constituent of a composite database
 	constituent string          // id of the database that such a transaction must find
-}
-
-// Logon implements bolt.Session.
-func (s *session) Logon(_ context.Context, a bolt.Auth) error {
-	p, err := s.authenticate(a)
-	if err != nil {
-		s.m.Metrics.Logins.Inc()
-		return err
-	}
-	s.principal = p
-	s.name.Store(new(p.Name))
-	return nil
-}
-
-func (s *session) authenticate(a bolt.Auth) (auth.Principal, error) {
-	problem := "scheme '" + a.Scheme + "' is not supported."
-	switch {
-	case s.m.Config.NoAuth:
-		return auth.Principal{Name: "neo4j"}, nil
-	case a.Scheme == "basic":
-		u, err := s.m.Auth.Authenticate(a.Principal, a.Credentials, s.client.Client)
-		if err != nil {
-			return auth.Principal{}, err
-		}
-		return auth.PrincipalOf(u), nil
-	case a.Scheme == "":
-		problem = "missing key `scheme`"
-	case a.Scheme == "none":
-		problem = "scheme 'none' is only allowed when auth is disabled."
-	}
-	return auth.Principal{}, status.New(status.Unauthorized, "42NFF", "Unsupported authentication token, %s", problem)
-}
-
-// privileges returns those of the session's user, or of the one it impersonates.
-func (s *session) privileges(impersonated string) (*auth.Grants, error) {
-	if s.m.Config.NoAuth {
-		return auth.Everything, nil
-	}
-	return s.m.Auth.Authorize(&s.principal, impersonated)
-}
-
-// Logoff implements bolt.Session.
-func (s *session) Logoff(context.Context) error {
-	s.principal = auth.Principal{}
-	s.name.Store(nil)
-	return nil
 }
 
 // Telemetry implements bolt.Session. Nothing is kept.

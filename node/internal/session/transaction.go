@@ -44,6 +44,7 @@ func (s *session) newTransaction(ctx context.Context, cfg bolt.TxConfig, mode tx
 	request := activity.Request{
 		Client: &s.client, Login: s.principal.Name, Database: cfg.Database, Explicit: mode != txn.AutoCommit,
 		ReadOnly: cfg.Read, Metadata: cfg.Metadata, QueryLog: settings.QueryLog, Constituent: s.constituent != "",
+		Account: s.principal.Account(), Provider: s.principal.Provider, Impersonated: cfg.ImpersonatedUser,
 	}
 	if likely != nil {
 		request.Database, request.Exists = likely.Name, true
@@ -67,7 +68,7 @@ func (t *transaction) begin() (err error) {
 	if t.bookmarks, err = m.catchUp(scope.Context, t.config.Bookmarks); err != nil {
 		return err
 	}
-	if scope.Grants, err = t.session.privileges(t.config.ImpersonatedUser); err != nil {
+	if scope.Grants, err = t.session.privilegesIn(scope.Context, t.config.ImpersonatedUser); err != nil {
 		return err
 	}
 	if scope.Database, t.onComposite, err = m.databaseOf(t.config.Database, scope.Grants); err != nil {
@@ -86,7 +87,7 @@ func (t *transaction) begin() (err error) {
 	m.pruneBookmarks(t.bookmarks)
 	scope.Context, t.cancel = context.WithCancelCause(scope.Context)
 	t.startTimer()
-	t.record.List(scope.Context, t.cancel, scope.Grants.Name())
+	t.record.List(scope.Context, t.cancel, scope.Grants.Account())
 	t.state.To(txn.Open)
 	return nil
 }

@@ -27,6 +27,8 @@ module "machines" {
   cluster_secret     = var.cluster_secret
   accepted_secret    = var.accepted_secret
   secret_environment = var.environment
+  ldap_password      = var.ldap_password
+  provider_ca        = var.provider_ca
   removed_servers    = var.removed_servers
   objects            = flatten(values(data.aws_s3_objects.existing)[*].keys)
 

@@ -203,3 +203,16 @@ variable "seed_kms_keys" {
   type        = list(string)
   default     = []
 }
+
+variable "ldap_password" {
+  description = "Password of the LDAP system account, which reaches the servers as a file. The rest of sign-on is in `settings`."
+  type        = string
+  default     = null
+  sensitive   = true
+}
+
+variable "provider_ca" {
+  description = "PEM authorities of the OIDC and LDAP providers, if they are private."
+  type        = string
+  default     = null
+}

@@ -28,6 +28,8 @@ module "machines" {
   cluster_secret     = var.cluster_secret
   accepted_secret    = var.accepted_secret
   secret_environment = var.environment
+  ldap_password      = var.ldap_password
+  provider_ca        = var.provider_ca
   removed_servers    = var.removed_servers
   objects            = flatten([for listing in data.google_storage_bucket_objects.existing : listing.bucket_objects[*].name])
 

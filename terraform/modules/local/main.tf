@@ -98,6 +98,8 @@ resource "terraform_data" "configuration" {
     AUTH            = "neo4j/${local.password}"
     SECRET          = local.secret
     ACCEPTED_SECRET = var.accepted_secret == null ? "" : var.accepted_secret
+    LDAP_PASSWORD   = var.ldap_password == null ? "" : var.ldap_password
+    PROVIDER_CA     = var.provider_ca == null ? "" : var.provider_ca
   }
 
   provisioner "local-exec" {

@@ -125,3 +125,21 @@ variable "environment" {
     error_message = "An environment variable needs a plain name, and a value of one line without a single quote."
   }
 }
+
+variable "ldap_password" {
+  description = "Password of the LDAP system account, which reaches the servers as a file. The rest of sign-on is in `settings`."
+  type        = string
+  default     = null
+  sensitive   = true
+
+  validation {
+    condition     = var.ldap_password == null || can(regex("^\\S(.*\\S)?$", var.ldap_password))
+    error_message = "ldap_password must be one line without spaces at its ends."
+  }
+}
+
+variable "provider_ca" {
+  description = "PEM authorities of the OIDC and LDAP providers, if they are private."
+  type        = string
+  default     = null
+}

@@ -8,16 +8,21 @@ locals {
 
   cluster_secret = coalesce(var.cluster_secret, random_password.cluster.result)
   # A secret store takes no empty value.
-  secrets = {
+  secrets = merge(local.ldap_secret, {
     auth            = "neo4j/${local.password}"
     tls-key         = local.private_key
     cluster-secret  = local.cluster_secret
     accepted-secret = coalesce(var.accepted_secret, local.cluster_secret)
     environment     = join("\n", concat(["# The input `environment`."], [for k, v in var.secret_environment : "${k}='${v}'"]))
+  })
+  # Its first line is a salt, so that its hash below does not help to guess the password.
+  ldap_secret = {
+    for name in local.ldap_secret_names : name => "${sha256("ldap ${random_password.cluster.result}")}\n${var.ldap_password}"
   }
+  ldap_secret_names = nonsensitive(var.ldap_password != null) ? ["ldap-password"] : []
   # A machine checks what it fetches against these. The password, which may be guessable, has none.
   secret_hashes = {
-    for name in ["tls-key", "cluster-secret", "accepted-secret", "environment"] :
+    for name in concat(["tls-key", "cluster-secret", "accepted-secret", "environment"], local.ldap_secret_names) :
     name => nonsensitive(sha256(replace(local.secrets[name], "/\\n+$/", "")))
   }
 }

@@ -39,17 +39,22 @@ locals {
     name => "/etc/graticule/accepted-secret" if nonsensitive(var.accepted_secret != null)
   }
 
+  ldap_password_variable = {
+    for name in local.ldap_secret_names : "NEO4J_dbms_security_ldap_authorization_system__password_FILE" => "/etc/graticule/${name}"
+  }
+  provider_ca_file = { for name in ["provider-ca.crt"] : name => var.provider_ca if var.provider_ca != null }
+
   # Files of /etc/graticule. A change to any of them needs a restart.
   files = {
-    for name in keys(local.servers) : name => {
+    for name in keys(local.servers) : name => merge(local.provider_ca_file, {
       "graticule.conf" = module.config.files[name]
       "environment" = join("", [
         for k, v in merge(var.environment, module.config.environment[name], {
           NEO4J_AUTH_FILE                  = "/etc/graticule/auth"
           NEO4J_server_cluster_secret_FILE = "/etc/graticule/cluster-secret"
-        }, local.accepted_secret_variable) : "${k}='${v}'\n"
+        }, local.accepted_secret_variable, local.ldap_password_variable) : "${k}='${v}'\n"
       ])
-    }
+    })
   }
 
   update_variables = {
@@ -108,5 +113,5 @@ module "config" {
     "dbms.routing.default_router" = "SERVER"
     # Longer than the load balancers take to notice a failing probe.
     "server.shutdown.drain_time" = "20s"
-  }, var.settings)
+  }, { for name in keys(local.provider_ca_file) : "dbms.security.provider_ca_file" => "/etc/graticule/${name}" }, var.settings)
 }

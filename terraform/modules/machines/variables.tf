@@ -161,3 +161,21 @@ variable "objects" {
   type        = list(string)
   default     = []
 }
+
+variable "ldap_password" {
+  description = "Password of the LDAP system account, which reaches the servers as a file. The rest of sign-on is in `settings`."
+  type        = string
+  default     = null
+  sensitive   = true
+
+  validation {
+    condition     = var.ldap_password == null || can(regex("^\\S(.*\\S)?$", var.ldap_password))
+    error_message = "ldap_password must be one line without spaces at its ends."
+  }
+}
+
+variable "provider_ca" {
+  description = "PEM authorities of the OIDC and LDAP providers, if they are private."
+  type        = string
+  default     = null
+}

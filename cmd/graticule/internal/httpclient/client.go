@@ -17,16 +17,23 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+
+	"graticule/internal/bearer"
 )
 
 // Flags are the credentials and trust given on a command line.
-type Flags struct{ user, password, authFile, caFile string }
+type Flags struct {
+	user, password, authFile, caFile string
+	token                            bearer.Source
+}
 
 // Register adds the flags. The environment is read later, so that --help never prints a password.
 func (f *Flags) Register(set *pflag.FlagSet) {
 	set.StringVarP(&f.user, "username", "u", "", "user to log in as (NEO4J_USERNAME)")
 	set.StringVarP(&f.password, "password", "p", "", "password (NEO4J_PASSWORD)")
 	set.StringVar(&f.authFile, "auth-file", "", "file that holds user/password, instead of -u and -p")
+	set.StringVar(&f.token.Token, "token", "", bearer.TokenUsage)
+	set.StringVar(&f.token.File, "token-file", "", bearer.FileUsage)
 	set.StringVar(&f.caFile, "ca-file", "", "PEM certificates to trust for https:// instead of the system's")
 }
 
@@ -34,6 +41,7 @@ func (f *Flags) Register(set *pflag.FlagSet) {
 type Client struct {
 	base           *url.URL
 	user, password string
+	token          bearer.Source
 	transport      *http.Transport
 	clusterName    string // the host that the user gave
 	idleTimeout    time.Duration
@@ -53,6 +61,10 @@ func (f *Flags) Client(address string) (*Client, error) {
 		base: base, transport: transport, clusterName: base.Hostname(),
 		user: cmp.Or(f.user, os.Getenv("NEO4J_USERNAME")), password: cmp.Or(f.password, os.Getenv("NEO4J_PASSWORD")),
 	}
+	if err := f.token.Resolve(os.Getenv, f.user != "" || f.password != "" || f.authFile != ""); err != nil {
+		return nil, err
+	}
+	c.token = f.token
 	if f.authFile != "" {
 		text, err := os.ReadFile(f.authFile)
 		if err != nil {
@@ -112,7 +124,13 @@ func (c *Client) Do(ctx context.Context, method, target string, jsonBody []byte)
 	if jsonBody != nil {
 		request.Header.Set("Content-Type", "application/json")
 	}
-	if c.user != "" {
+	if c.token.Given() {
+		token, err := c.token.Read()
+		if err != nil {
+			return nil, err
+		}
+		request.Header.Set("Authorization", "Bearer "+token)
+	} else if c.user != "" {
 		request.SetBasicAuth(c.user, c.password)
 	}
 	response, err := c.send(request)

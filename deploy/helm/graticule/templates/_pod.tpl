@@ -34,6 +34,12 @@ volumes:
     projected:
       sources:
         - secret: { name: {{ .Values.auth.existingSecret | default .Release.Name | quote }} }
+        {{- with (.Values.signOn).ldapPasswordSecret }}
+        - secret: { name: {{ quote . }}, items: [{ key: password, path: ldap-password }] }
+        {{- end }}
+        {{- with (.Values.signOn).caSecret }}
+        - secret: { name: {{ quote . }}, items: [{ key: ca.crt, path: provider-ca.crt }] }
+        {{- end }}
         {{- with .Values.tls.existingSecret }}
         - secret: { name: {{ quote . }} }
         {{- end }}

@@ -31,6 +31,10 @@ dbms.routing.default_router: {{ if .Values.external.domain }}CLIENT{{ else }}SER
 server.shutdown.drain_time: {{ int .Values.drainSeconds }}s
 # The preStop hook reads the replication status, and must keep working after passwords have changed.
 dbms.security.cluster_status_auth_enabled: false
+server.logs.security.destination: STREAM
+{{- if (.Values.signOn).caSecret }}
+dbms.security.provider_ca_file: /etc/graticule/provider-ca.crt
+{{- end }}
 {{- if .Values.serviceMonitor.enabled }}
 server.metrics.prometheus.enabled: true
 server.metrics.prometheus.endpoint: 0.0.0.0:2004

@@ -59,6 +59,9 @@ spec:
             {{- if or $.Values.auth.acceptedSecret $.Values.auth.rotating }}
             - { name: NEO4J_server_cluster_accepted__secret_FILE, value: /etc/graticule/accepted-secret }
             {{- end }}
+            {{- if ($.Values.signOn).ldapPasswordSecret }}
+            - { name: NEO4J_dbms_security_ldap_authorization_system__password_FILE, value: /etc/graticule/ldap-password }
+            {{- end }}
             {{- with $.Values.otlpEndpoint }}
             - { name: OTEL_EXPORTER_OTLP_ENDPOINT, value: {{ quote . }} }
             - { name: OTEL_EXPORTER_OTLP_PROTOCOL, value: http/protobuf }

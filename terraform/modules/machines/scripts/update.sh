@@ -114,6 +114,10 @@ stage() {
   await "a package that runs here" staged/graticule version
   for file in $FILES; do base64 -d <<< "${file#*:}" > "staged/etc/${file%%:*}"; done
   for file in cluster-secret accepted-secret; do fetch_secret "$file" "staged/etc/$file"; done
+  if [[ $SECRET_HASHES == *ldap-password:* ]]; then
+    fetch_secret ldap-password staged/etc/ldap-password
+    sed -i 1d staged/etc/ldap-password # the salt
+  fi
   fetch_secret environment staged/environment
   cat staged/environment >> staged/etc/environment
   echo "$REVISION" > staged/revision

@@ -70,3 +70,24 @@ run "secrets_change_the_revision_and_stay_out_of_the_script" {
     error_message = "No secret may reach the update script."
   }
 }
+
+run "the_ldap_password_is_a_file_from_the_secret_store" {
+  command = plan
+  variables {
+    regions       = { eu = { primaries = 3, secondaries = 0, analytics = 0, zones = ["a"], cidr = "10.1.0.0/20" } }
+    ldap_password = "canary"
+    provider_ca   = "authority"
+  }
+  assert {
+    condition     = contains(output.secret_names, "ldap-password") && endswith(output.secrets["ldap-password"], "\ncanary")
+    error_message = "The secret store must get the password."
+  }
+  assert {
+    condition     = !issensitive(output.update_scripts["eu-primary-1"]) && !strcontains(output.update_scripts["eu-primary-1"], sha256("canary"))
+    error_message = "Neither the password nor its bare hash may reach the update script."
+  }
+  assert {
+    condition     = strcontains(output.update_scripts["eu-primary-1"], "provider-ca.crt:${base64encode("authority")}")
+    error_message = "The authority must be a file of the servers."
+  }
+}

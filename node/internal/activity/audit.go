@@ -1,0 +1,139 @@
+package activity
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"regexp"
+	"slices"
+	"strings"
+
+	"graticule/cypher/ast"
+	"graticule/cypher/exec"
+	"graticule/node/internal/auth"
+	"graticule/node/internal/failure"
+	"graticule/node/internal/observe"
+	"graticule/node/internal/securitylog"
+	"graticule/status"
+)
+
+// auditedMax is how many events of an open transaction wait for its outcome.
+const auditedMax = 10_000
+
+// Actor describes a client for the security log. ctx may carry its trace.
+func (c *Client) Actor(ctx context.Context, user, provider string) securitylog.Actor {
+	return securitylog.Actor{
+		User: user, Provider: provider, Client: c.Client, Source: c.ID, TraceID: traceIDOf(observe.Traceparent(ctx)),
+	}
+}
+
+var traceparent = regexp.MustCompile(`^[[:xdigit:]]{2}-([[:xdigit:]]{32})-`)
+
+func traceIDOf(header string) string {
+	if match := traceparent.FindStringSubmatch(header); match != nil {
+		return match[1]
+	}
+	return ""
+}
+
+// traceID returns the id of the transaction's trace, or "" if it has none.
+func (t *Transaction) traceID() string {
+	return cmp.Or(t.trace.id, t.trace.root.TraceID())
+}
+
+// actor describes who runs the transaction.
+func (t *Transaction) actor() securitylog.Actor {
+	r := &t.request
+	who := r.Client.Actor(context.Background(), r.Login, r.Provider)
+	who.Impersonated, who.TraceID = r.Impersonated, cmp.Or(t.traceID(), traceIDOf(t.trace.traceparent))
+	return who
+}
+
+// administrativeVerbs begin the names of the procedures in dbms.* and apoc.trigger.* that change something.
+var administrativeVerbs = strings.Fields(`set kill clear reload cordon uncordon deallocate reallocate recreate pin unpin
+	quarantine unquarantine secondaryreplication install drop start stop add remove pause resume`)
+
+func administrative(c exec.Call) bool {
+	name := strings.ToLower(c.Name)
+	if !strings.HasPrefix(name, "dbms.") && !strings.HasPrefix(name, "apoc.trigger.") {
+		return false
+	}
+	last := name[strings.LastIndexByte(name, '.')+1:]
+	return last == "upgrade" || slices.ContainsFunc(administrativeVerbs, func(verb string) bool { return strings.HasPrefix(last, verb) })
+}
+
+// audited reports whether the statement belongs in the security log, and whether a rollback undoes it.
+func (s *Statement) audited() (audited, transactional bool) {
+	p, t := s.prepared, s.tx
+	if p == nil || p.Explain() || t.tracker.Security == nil || t.request.Client.Origin != Direct {
+		return false, false
+	}
+	switch p.Command().(type) {
+	case nil:
+		return slices.ContainsFunc(p.Calls(), administrative), false
+	case *ast.Show:
+		return false, false
+	case *ast.Terminate:
+		return true, false
+	}
+	return p.Administers(), true
+}
+
+// audit records a statement that has ended. A command of an open transaction waits for the outcome of that.
+func (s *Statement) audit(err error) {
+	t := s.tx
+	audited, transactional := s.audited()
+	if !audited {
+		return
+	}
+	e := securitylog.Event{Kind: securitylog.Command, Outcome: securitylog.Success, Database: t.accountedTo(s.prepared)}
+	e.Message, e.Parameters = commandText(s.text, s.prepared.Command(), s.params)
+	if err != nil { // its message may quote a secret
+		e.Outcome, e.Code = securitylog.Failure, failure.Of(err).Code
+	}
+	if t.request.Explicit && transactional && err == nil {
+		if len(t.uncommitted) < auditedMax && !t.ended {
+			t.uncommitted = append(t.uncommitted, e)
+			return
+		}
+		e.Outcome = securitylog.Unknown
+	}
+	e.Actor = t.actor()
+	t.tracker.Security.Record(e)
+}
+
+// CommandsCommitted notes that the transaction's administration commands have taken effect.
+func (t *Transaction) CommandsCommitted() { t.commandsCommitted = true }
+
+// auditEnd records the commands of a transaction that has ended, and a refusal that has ended it.
+func (t *Transaction) auditEnd(err error) {
+	for _, e := range t.uncommitted {
+		if e.Actor = t.actor(); !t.commandsCommitted {
+			e.Outcome = securitylog.RolledBack
+			if err != nil && failure.Of(err).Code == status.TransactionCommitFailed {
+				e.Outcome = securitylog.Unknown
+			}
+		}
+		t.tracker.Security.Record(e)
+	}
+	t.uncommitted, t.ended = nil, true
+	if err != nil && t.request.Client.Origin == Direct && !t.request.Constituent {
+		t.tracker.Refused(t.actor(), t.request.Database, err)
+	}
+}
+
+// Refused records err if it refuses a user who has logged in.
+func (tr *Tracker) Refused(who securitylog.Actor, database string, err error) {
+	told := status.As(err)
+	if told == nil || !strings.Contains(told.Code, ".Security.") {
+		return
+	}
+	message, _, _ := strings.Cut(told.Message, "\n")
+	e := securitylog.Event{
+		Actor: who, Kind: securitylog.Refusal, Outcome: securitylog.Failure, Message: message, Database: database, Code: told.Code,
+	}
+	if login, ok := errors.AsType[*auth.LoginError](err); ok {
+		e.Reason = login.Reason.Error()
+	}
+	tr.Security.Record(e)
+}
