@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
+	"github.com/neo4j/neo4j-go-driver/v5/neo4j/auth"
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j/config"
 )
 
@@ -27,7 +28,7 @@ type parameters = map[string]any
 type client struct{ driver neo4j.DriverWithContext }
 
 // newClient does not connect: the cluster may not be running at plan time.
-func newClient(uri, username, password, ca string) (*client, error) {
+func newClient(uri string, login auth.TokenManager, ca string) (*client, error) {
 	if uri == "" {
 		return nil, errors.New("set uri, or NEO4J_URI")
 	}
@@ -41,7 +42,7 @@ func newClient(uri, username, password, ca string) (*client, error) {
 			return nil, errors.New("ca_certificate holds no PEM certificate")
 		}
 	}
-	driver, err := neo4j.NewDriverWithContext(uri, neo4j.BasicAuth(username, password, ""), func(c *config.Config) {
+	driver, err := neo4j.NewDriverWithContext(uri, login, func(c *config.Config) {
 		c.TlsConfig, c.UserAgent = trust, "terraform-provider-graticule"
 	})
 	return &client{driver}, err

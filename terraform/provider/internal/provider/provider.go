@@ -26,6 +26,8 @@ func (graticule) Schema(_ context.Context, _ provider.SchemaRequest, resp *provi
 		"uri":            schema.StringAttribute{Optional: true, Description: "Driver URI. Defaults to NEO4J_URI."},
 		"username":       schema.StringAttribute{Optional: true, Description: "Defaults to NEO4J_USERNAME, or neo4j."},
 		"password":       schema.StringAttribute{Optional: true, Sensitive: true, Description: "Defaults to NEO4J_PASSWORD."},
+		"token":          schema.StringAttribute{Optional: true, Sensitive: true, Description: "OIDC token. Defaults to NEO4J_TOKEN."},
+		"token_file":     schema.StringAttribute{Optional: true, Description: "File with the token, read again when it has expired."},
 		"ca_certificate": schema.StringAttribute{Optional: true, Description: "PEM authority to trust for neo4j+s://."},
 	}
 }
@@ -35,20 +37,24 @@ func (graticule) Configure(ctx context.Context, req provider.ConfigureRequest, r
 		return // the cluster is part of the same plan; Terraform configures the provider again to apply it
 	}
 	var settings struct {
-		URI      types.String `tfsdk:"uri"`
-		Username types.String `tfsdk:"username"`
-		Password types.String `tfsdk:"password"`
-		CA       types.String `tfsdk:"ca_certificate"`
+		URI       types.String `tfsdk:"uri"`
+		Username  types.String `tfsdk:"username"`
+		Password  types.String `tfsdk:"password"`
+		Token     types.String `tfsdk:"token"`
+		TokenFile types.String `tfsdk:"token_file"`
+		CA        types.String `tfsdk:"ca_certificate"`
 	}
 	if resp.Diagnostics.Append(req.Config.Get(ctx, &settings)...); resp.Diagnostics.HasError() {
 		return
 	}
-	c, err := newClient(
-		cmp.Or(settings.URI.ValueString(), os.Getenv("NEO4J_URI")),
-		cmp.Or(settings.Username.ValueString(), os.Getenv("NEO4J_USERNAME"), "neo4j"),
-		cmp.Or(settings.Password.ValueString(), os.Getenv("NEO4J_PASSWORD")),
-		settings.CA.ValueString(),
-	)
+	login, err := credentials{
+		username: settings.Username.ValueString(), password: settings.Password.ValueString(),
+		token: settings.Token.ValueString(), tokenFile: settings.TokenFile.ValueString(),
+	}.manager()
+	var c *client
+	if err == nil {
+		c, err = newClient(cmp.Or(settings.URI.ValueString(), os.Getenv("NEO4J_URI")), login, settings.CA.ValueString())
+	}
 	if err != nil {
 		resp.Diagnostics.AddError("Invalid provider configuration", err.Error())
 		return
