@@ -109,7 +109,7 @@ func Decode(data []byte) (*System, error) {
 		roles[r.Name] = true
 	}
 	for _, u := range e.Users {
-		if u.Name == "" || !passwordHash.MatchString(u.Hash) {
+		if u.Name == "" || !passwordHash.MatchString(u.Hash) && (u.Hash != "" || len(u.Links) == 0) {
 			return nil, fmt.Errorf("user %q needs a name and a valid password hash", u.Name)
 		}
 		for _, r := range u.Roles {
