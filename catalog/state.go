@@ -126,6 +126,8 @@ type Database struct {
 	Archive Archive `json:"archive,omitzero" level:"3"`
 	Standby Standby `json:"standby,omitzero" level:"3"`
 	Seal    uint64  `json:"seal,omitzero" level:"3"` // what the leader brings graphstore.Mode.Seal to; see Reseal
+
+	Triggers []Trigger `json:"triggers,omitempty" level:"3"` // by name
 }
 
 // User is one native user. Hash is argon2id in PHC form (see HashTakenOver for more).

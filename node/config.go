@@ -138,6 +138,7 @@ type Config struct {
 	StrictTransport         string // the Strict-Transport-Security header of HTTPS
 	ReadOnly                ReadOnlyDatabases
 	Files                   FileAccess
+	Triggers                bool           // may be installed through this server
 	TimeZone                *time.Location // of temporal values that name none; nil means UTC
 
 	QueryLog QueryLog

@@ -111,8 +111,9 @@ func New(cfg Config) (*Node, error) {
 	n.sessions.Analytics = n.newAnalytics()
 	analytics := n.sessions.Analytics.Service
 	n.jobs = n.newJobs()
-	n.sessions.Engine = cypher.New(n.sessions.Procedures(apoc.JobProcedures(n.jobs), n.serverProcedures(), cdc.Procedures(), n.admin.Procedures(), n.admin.PlacementProcedures(), n.admin.PinningProcedures(), analytics.Procedures()))
+	n.sessions.Engine = cypher.New(n.sessions.Procedures(apoc.JobProcedures(n.jobs), n.openTriggers(), n.serverProcedures(), cdc.Procedures(), n.admin.Procedures(), n.admin.PlacementProcedures(), n.admin.PinningProcedures(), analytics.Procedures()))
 	n.sessions.Engine.AddFunctions(analytics.Functions())
+	n.sessions.Engine.AddFunctions(apoc.TriggerFunctions())
 	n.sessions.Engine.Log = n.local.Log
 	n.http.Query = queryapi.New(n.sessions.Backend())
 	return n, nil
@@ -157,9 +158,10 @@ func (n *Node) Run(ctx context.Context) error {
 		{"settle the cluster keys", func() (func(), error) { return nil, n.settleKeys(gctx) }},                    // asks the cluster it has joined
 		{"hold the copies placed here", func() (func(), error) { return n.replicas.Open(gctx, group, work) }},     // needs the catalog
 		{"maintain projected graphs", func() (func(), error) { return n.startAnalytics(group, work) }},            // by the catalog
-		{"run background jobs", func() (func(), error) { return n.jobs.Close, nil }},                              // they end before the replicas close
-		{"pace the garbage collector", n.openPace},                                                                // for the traffic to come
-		{"listen for Bolt", func() (func(), error) { return n.openBolt(group) }},                                  // last: clients come when all is there
+		{"run triggers", func() (func(), error) { return n.sessions.Triggers.Close, nil }},
+		{"run background jobs", func() (func(), error) { return n.jobs.Close, nil }}, // they end before the replicas close
+		{"pace the garbage collector", n.openPace},                                   // for the traffic to come
+		{"listen for Bolt", func() (func(), error) { return n.openBolt(group) }},     // last: clients come when all is there
 	} {
 		stop, err := step.run()
 		if stop != nil { // also of what has begun and then failed

@@ -28,6 +28,9 @@ const probeGraph = `CREATE INDEX named FOR (n:P) ON (n.name) ; CREATE INDEX FOR 
 
 func TestEveryConfigHasDeclaredOptions(t *testing.T) {
 	for _, name := range apoc.Configurable() {
+		if strings.HasPrefix(name, "apoc.trigger.") { // they need a server, so node/triggers_test.go probes their one option
+			continue
+		}
 		if !slices.ContainsFunc(apoc.DeclaredOptions(), func(o apoc.DeclaredOption) bool { return o.Covers(name) }) {
 			t.Errorf("%s takes a config: declare the options that APOC reads in optionGroups", name)
 		}

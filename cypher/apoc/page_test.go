@@ -13,7 +13,6 @@ var update = flag.Bool("update", false, "write the generated part of docs/apoc.m
 
 // absent says why names of APOC core are not built in.
 var absent = []struct{ patterns, why string }{
-	{"trigger.*", "Triggers are not supported. Use constraints, or do the work in the transaction."},
 	{"export.arrow.* load.arrow*", "[Export](export.md) to Cypher, CSV, JSON or GraphML."},
 	{"spatial.*eocode*", "They call outside services. Use `apoc.load.json` with the service's URL."},
 	{"log.stream", "The server writes no log files."},

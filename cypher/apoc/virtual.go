@@ -51,24 +51,29 @@ func uniqueNames(names []string) (out []string) {
 	return out
 }
 
-// nodeLabels, relType and relEnds read stored and virtual entities alike. The caller may change the labels.
+// nodeLabels, relType and relEnds read stored, deleted and virtual entities alike. The caller may change the labels.
 func nodeLabels(c *fn.Context, node graph.Value) []string {
-	if node.IsVirtual() {
+	if node.IsVirtual() || node.AsNode() != nil && node.AsNode().Deleted {
 		return slices.Clone(node.AsNode().Labels)
 	}
 	labels, _ := c.Entities.Labels(node.NodeID())
 	return texts(labels)
 }
 
+// describesDeleted reports whether rel carries the content of a deleted relationship, as in a trigger's parameters.
+func describesDeleted(rel graph.Value) bool {
+	return rel.AsRel() != nil && rel.AsRel().Deleted && rel.AsRel().Type != ""
+}
+
 func relType(c *fn.Context, rel graph.Value) string {
-	if rel.IsVirtual() {
+	if rel.IsVirtual() || describesDeleted(rel) {
 		return rel.AsRel().Type
 	}
 	return c.Entities.RelationshipType(rel.RelID())
 }
 
 func relEnds(c *fn.Context, rel graph.Value) (start, end graph.Value) {
-	if rel.IsVirtual() {
+	if rel.IsVirtual() || describesDeleted(rel) {
 		return rel.AsRel().Endpoints()
 	}
 	from, to, _ := c.Entities.Ends(rel.RelID())

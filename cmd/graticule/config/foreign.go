@@ -60,7 +60,7 @@ var foreignGroups = []foreignGroup{
 		server.backup.* dbms.backup.*`},
 	{slog.LevelWarn, "Restrict procedures with DENY EXECUTE PROCEDURE.", `
 		dbms.security.procedures.allowlist=* dbms.security.procedures.whitelist=*`},
-	{slog.LevelWarn, "Java extensions, triggers, change data capture, sharding and remote aliases are absent.", `
+	{slog.LevelWarn, "Java extensions, change data capture, sharding and remote aliases are absent.", `
 		*.unmanaged_extension_classes apoc.*=false db.cdc.* fabric.* dbms.security.keystore.* dbms.security.key.name`},
 	{slog.LevelWarn, "The query log has a fixed form: see docs/logs.md.", `
 		db.logs.query.*=false|OFF dbms.logs.query.*=false|OFF dbms.logs.http.enabled=false`},
@@ -114,7 +114,7 @@ var foreignGroups = []foreignGroup{
 		server.bolt.telemetry.enabled dbms.fleet_manager.*`},
 	{slog.LevelDebug, "The server handles this without configuration.", `
 		dbms.security.tls_reload_enabled
-		server.bolt.connection_keep_alive* apoc.import.file.use_neo4j_config`},
+		server.bolt.connection_keep_alive* apoc.import.file.use_neo4j_config apoc.trigger.refresh`},
 	{slog.LevelDebug, "It applies to a connection or a component that does not exist here.", `
 		dbms.kubernetes.* dbms.ssl.policy.backup.* dbms.ssl.policy.fabric.* dbms.ssl.policy.*.verify_hostname
 		server.bolt.unix_socket_* internal.* unsupported.*`},

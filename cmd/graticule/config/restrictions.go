@@ -23,6 +23,8 @@ func restrictionSettings() []setting {
 			negated(func(c *node.Config) *bool { return &c.Files.NoReads })},
 		{"apoc.import.file.enabled", "true", "Whether APOC procedures may read files in the import folder.",
 			negated(func(c *node.Config) *bool { return &c.Files.NoProcedureReads })},
+		{"apoc.trigger.enabled", "false", "Whether triggers may be installed through this server. Those that exist run either way.",
+			boolean(func(c *node.Config) *bool { return &c.Triggers })},
 		{"apoc.export.file.enabled", "false", "Whether APOC procedures may write files into the import folder.",
 			boolean(func(c *node.Config) *bool { return &c.Files.Export })},
 	}

@@ -91,6 +91,7 @@ var places = []place{
 	{"node/internal/controller", 6, 80},
 	{"node/internal/admin", 6, 90},
 	{"node/internal/activity", 6, 55},
+	{"node/internal/trigger", 6, 56},
 	{"node/internal/txn", 6, 58},
 	{"node/internal/composite", 6, 59},
 	{"node/internal/session", 6, 100},

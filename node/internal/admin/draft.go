@@ -37,6 +37,8 @@ type step struct {
 	out   outcome
 	told  bool // the client has seen the outcome
 
+	spreads bool // its commit waits until all live servers have it
+
 	// What takes long is done once.
 	hash   string            // of the password it sets
 	seeded *catalog.Database // whose seed is fetched
@@ -187,13 +189,13 @@ func (d *Draft) propose(ctx context.Context, n *Service, t Caller) error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, local.OwnPatience)
+	own, cancel := context.WithTimeout(ctx, local.OwnPatience)
 	defer cancel()
-	_ = n.Catalog.WaitApplied(ctx, index) // the change holds without it
+	_ = n.Catalog.WaitApplied(own, index) // the change holds without it
 	at := n.Catalog.Applied()
 	at.Index = max(at.Index, index)
 	t.SetSystemPosition(at)
-	return nil
+	return d.spread(ctx, n, index)
 }
 
 // whileValid returns a context that ends before the first hold of the steps does. A command that was sent later would

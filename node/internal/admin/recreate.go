@@ -72,7 +72,7 @@ func (a *administration) anew(name string, options *graph.Map) (*catalog.Databas
 		if err != nil {
 			return nil, err
 		}
-		d.Language, d.ReadOnly = old.Language, old.ReadOnly
+		d.Language, d.ReadOnly, d.Triggers = old.Language, old.ReadOnly, old.Triggers
 		return d, a.fetchSeed(d, uri)
 	}
 	if committed, _ := a.n.Catalog.State(); committed.ByID(old.ID).ID == "" && !slices.Contains(committed.Dropped, old.ID) {
@@ -80,6 +80,7 @@ func (a *administration) anew(name string, options *graph.Map) (*catalog.Databas
 			"Database '%s' cannot be recreated in the transaction that makes it. Commit it first.", old.Name)
 	}
 	d := &catalog.Database{ID: local.NewUUID(), Name: old.Name, Incarnation: uint64(time.Now().UnixNano()), Primaries: p, Secondaries: s, Language: old.Language, ReadOnly: old.ReadOnly, Policy: policy}
+	d.Triggers = old.Triggers
 	d.Capture = old.Capture
 	if staged := a.step.seeded; staged != nil && a.step.source == old.ID && a.step.stillHeld(a.ctx) {
 		d.ID, d.Incarnation = staged.ID, staged.Incarnation

@@ -20,6 +20,9 @@ func (r *result) runLocal() (txn.Result, error) {
 	if err := t.awaitChanges(s); err != nil {
 		return nil, err
 	}
+	if t.session.trigger { // the statement that fired it may hold the last slot
+		return t.local.Run(*s)
+	}
 	r.ticket = admission.Ticket{}
 	s.Scheduler = &r.ticket
 	err := r.ticket.Admit(t.scope.Context, &t.session.m.Admission, admission.Request{

@@ -17,6 +17,7 @@ import (
 	"graticule/node/internal/failure"
 	"graticule/node/internal/gdshost"
 	"graticule/node/internal/proxy"
+	"graticule/node/internal/trigger"
 	"graticule/status"
 )
 
@@ -26,6 +27,7 @@ type Manager struct {
 
 	Engine    *cypher.Engine
 	Analytics *gdshost.Host
+	Triggers  *trigger.Runner
 	Activity  activity.Tracker
 	Admission admission.Controller
 	Memory    exec.MemoryPool

@@ -113,7 +113,7 @@ func (m *Manager) hostedOn(r *replica.Replica) *hosted {
 		return h.(*hosted)
 	}
 	h := &hosted{
-		Database: txn.Database{Store: r.Store, IDs: r.IDs, Replica: replicaLink{r, m}, Life: r.Life},
+		Database: txn.Database{Store: r.Store, IDs: r.IDs, Replica: replicaLink{r, m}, Life: r.Life, Triggers: m.Triggers},
 		latency:  m.Metrics.Statements.WithLabelValues(r.Def.Name),
 	}
 	m.Metrics.Admission.WithLabelValues(r.Def.Name) // so that the first wait is an increase

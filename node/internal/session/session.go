@@ -22,6 +22,7 @@ type session struct {
 	account   atomic.Pointer[string] // of the principal, for other goroutines
 	acting    string                 // whom it has impersonated last
 
+	trigger  bool     // it runs one
 	strict   bool     // see txn.Scope.Strict
 	pinned   bool     // the gateway has asked for a secondary
 	warnings []string // about the routing context, for the first result

@@ -132,6 +132,9 @@ func forward(batch []*job) []*job {
 }
 
 func (u *update) forward() error {
+	if u.tx.hasTriggers() { // the leader would know neither the metadata nor that it runs a trigger
+		return ErrNotForwarded
+	}
 	u.abandon()
 	reply, err := u.tx.Client.Forward(u.statement)
 	if err != nil {

@@ -60,13 +60,14 @@ func (t *Local) detached() context.Context {
 
 // commitAttempt has the leader validate and commit the current attempt.
 func (t *Local) commitAttempt(ctx context.Context) error {
+	t.firing = firing{}
 	if !t.writable || !t.read.taken {
 		return nil
 	}
 	if t.store == nil { // given up after a statement with inner transactions
 		return t.confirmRead()
 	}
-	c, err := t.store.Prepare()
+	c, err := t.prepare(t.store, &t.firing)
 	if err != nil {
 		return status.InVersion(t.version, err)
 	}
@@ -77,6 +78,7 @@ func (t *Local) commitAttempt(ctx context.Context) error {
 	t.contender.Claim(c)
 	return t.Activity.Commit(ctx, func(ctx context.Context) error {
 		applied, err := t.send(ctx, c)
+		t.firing.sent(applied, err, t.idempotencyKey() != "")
 		t.outcome.position, t.outcome.duplicate = applied.Position, applied.Duplicate
 		if err == nil && t.read.atLeader {
 			t.db.Replica.CountWrite(t.Client.Region())

@@ -10,6 +10,7 @@ import (
 	"graticule/graph"
 	"graticule/graphstore"
 	"graticule/node/internal/contention"
+	"graticule/node/internal/trigger"
 	"graticule/replication"
 	"graticule/replication/consensus"
 	"graticule/status"
@@ -45,6 +46,8 @@ type Database struct {
 	Replica Replica
 	Raft    Raft            // nil on a secondary
 	Life    context.Context // ends when the replica is closed
+
+	Triggers *trigger.Runner // may be nil
 
 	queue          queue
 	retries        contention.Retries        // explicit transactions that their drivers will retry

@@ -21,7 +21,6 @@ type innerState struct {
 	retries contention.Retries
 }
 
-func (h *host) MayCall(p *exec.Procedure) error  { return h.Grants.MayCall(p) }
 func (h *host) MayExecute(function string) error { return h.Grants.MayExecute(function) }
 func (h *host) Heed(reads bool)                  { h.store.Heed(reads) }
 
@@ -122,9 +121,13 @@ func (i *inner) Graph() exec.Graph       { return i.outer.guarded(i.store) }
 func (i *inner) Failure(err error) error { return failure.Of(err) }
 
 func (i *inner) Commit(ctx context.Context) error {
-	defer i.Rollback()
 	t := i.outer
-	c, err := i.store.Prepare()
+	var f firing
+	defer func() {
+		i.Rollback()
+		t.reached(t.fire(&f))
+	}()
+	c, err := t.prepare(i.store, &f)
 	if err != nil {
 		return failure.Of(err)
 	}
@@ -133,17 +136,14 @@ func (i *inner) Commit(ctx context.Context) error {
 	}
 	i.contender.Claim(c)
 	applied, err := t.send(context.WithoutCancel(ctx), c)
+	f.sent(applied, err, false)
 	if contention.CauseOf(err).Retryable() {
+		f.event = nil // the query engine runs the batch again, which is no rollback
 		i.contender.Lost(contention.AttemptOf(i.store, i.began))
 		t.inner.retries.Remember(contention.Identity{}, &i.contender)
 	}
 	if err != nil {
 		return failure.Of(err)
-	}
-	t.inner.mu.Lock()
-	defer t.inner.mu.Unlock()
-	if applied.Position.Index > t.outcome.position.Index {
-		t.outcome.position = applied.Position
 	}
 	return nil
 }

@@ -41,6 +41,7 @@ type Local struct {
 	oneStream [1]*stream // backs streams in the usual case
 	update    *update    // the statement of an auto-commit transaction, if it is buffered
 	outcome   outcome
+	firing    firing
 }
 
 // NewLocal begins a transaction. Its first statement takes the snapshot.
@@ -204,5 +205,8 @@ func (t *Local) Rollback(cause error) {
 	}
 	if t.store != nil {
 		t.store.Close() // Bookmark still asks for its position
+	}
+	if t.firing.event != nil {
+		t.reached(t.fire(&t.firing))
 	}
 }

@@ -94,7 +94,7 @@ func (j *job) alone() bool {
 	if j.withdrawn { // its client owns the transaction again
 		return false
 	}
-	if j.tx.captures() { // each has its own events and metadata
+	if j.tx.captures() || j.tx.hasTriggers() { // each has its own events and metadata
 		return true
 	}
 	kind := j.statement.Kind()

@@ -1,0 +1,9 @@
+// Package trigger runs the statements of apoc.trigger.*. They are part of their database's entry in the catalog.
+//
+// Every attempt to commit calls Runner.Before, which runs the before phase on the attempt's own snapshot: an attempt
+// that is discarded takes the triggers' writes with it. The Event of the last attempt goes to Committed or Failed, once,
+// after the transaction has released its locks. Those run the other phases, each trigger in a transaction of its own.
+// Such a transaction fires only the before phase, and that fires nothing, so the depth is at most two.
+//
+// Each afterAsync event has a goroutine, of which a few run at a time; Close waits for them.
+package trigger
