@@ -141,15 +141,18 @@ func (s *intSet) find(i int64) int {
 // idSet is a set of entity ids, which are dense: a bitmap in pages.
 type idSet struct {
 	pages   []*[idPage / 64]uint64
-	virtual intSet // the negative ids, which are not
+	virtual intSet // the ids from denseIDs on, which are not
 }
 
 const idPage = 4096
 
+// denseIDs is above the id of every stored entity, and below those of virtual ones and of constituents.
+const denseIDs = 1 << 40
+
 func (s *idSet) add(id uint64) (fresh bool, bytes int64) {
 	p := id / idPage
 	if p >= uint64(len(s.pages)) {
-		if int64(id) < 0 {
+		if id >= denseIDs {
 			return s.virtual.add(int64(id))
 		}
 		n := max(p+1, uint64(len(s.pages)*2))
@@ -187,7 +190,7 @@ func (s *idSet) each(f func(id uint64)) {
 }
 
 func (s *idSet) has(id uint64) bool {
-	if int64(id) < 0 {
+	if id >= denseIDs {
 		return s.virtual.has(int64(id))
 	}
 	p := id / idPage
