@@ -172,7 +172,8 @@ func (s *shop) testRefusals(t *testing.T, session neo4j.SessionWithContext) {
 		"USE shop.eu CREATE ()", "AccessMode", "CALL () { USE shop.ap CREATE () }", "AccessMode")
 	s.expect(t, s.session(neo4j.SessionConfig{DatabaseName: "neo4j"}),
 		"USE shop.eu RETURN 1", "SemanticError 42N04",
-		"RETURN graph.names()", "SyntaxError 42N72",
+		"RETURN graph.names()", "SyntaxError 50N42: Unknown function",
+		"CYPHER 25 USE graph.byName($eu) RETURN 1", "SyntaxError 42N72",
 		"USE eudb RETURN 1 AS x UNION USE usdb RETURN 2 AS x", "SyntaxError 42NA5",
 	)
 }
