@@ -109,7 +109,7 @@ def test_gcp(network, package, tmp_path):
         """Writes the update scripts, as they would be with one more setting."""
         for script in instances("google_storage_bucket_object.update").values():
             text = script["content"]
-            conf = re.search(r"graticule\.conf:(\S+)", text)[1]
+            conf = re.search(r"graticule\.conf:([\w+/=]+)", text)[1]
             text = text.replace(conf, base64.b64encode(base64.b64decode(conf) + setting.encode()).decode())
             (cloud / script["name"]).write_text(text.replace("REVISION='", f"REVISION='{setting}"))
 
