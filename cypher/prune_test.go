@@ -280,3 +280,55 @@ func TestPlansFollowTheLengthOfAList(t *testing.T) {
 		}
 	}
 }
+
+func TestSearchesFromManyStartsFindTheSameEnds(t *testing.T) {
+	for seed := range uint64(12) {
+		d := newRewritten(t, seed)
+		n := 6 + d.IntN(14)
+		var parts []string
+		for i := range n {
+			parts = append(parts, fmt.Sprintf("(n%d%s {i: %d, w: %d})", i, d.pick("", ":S"), i, d.IntN(3)))
+		}
+		for k := range n + 4 {
+			typ := []string{"R", "R", "T"}[k%3]
+			parts = append(parts, fmt.Sprintf("(n%d)-[:%s {w: %d}]->(n%d)", d.IntN(n), typ, d.IntN(3), d.IntN(n)))
+		}
+		d.agree("CREATE " + strings.Join(parts, ", "))
+		for range 60 {
+			left, right, _ := strings.Cut(d.pick("- ->", "<- -", "- -"), " ")
+			match := fmt.Sprintf("MATCH %s%s[rs:R*%s..%s%s]%s(b%s) %s",
+				d.pick("(a:S)", "(a)", "(:S)-[:T]-(a)"), left, d.pick("0", "1"), d.pick("1", "2", "3", "5", ""),
+				d.pick("", "", " {w: a.w}"), right, d.pick("", "", " {w: a.w}", " {w: c}"),
+				d.pick("", "", "WHERE a.w <> c", "WHERE b.w > a.w", "WHERE all(r IN rs WHERE r.w <> c)",
+					"WHERE all(r IN rs WHERE r.w >= a.w)"))
+			d.agree("UNWIND [0, 1, 1] AS c " + d.pick(
+				match+" RETURN DISTINCT c, b.i",
+				match+" RETURN c, count(DISTINCT b)",
+				"CALL (c) { "+match+" RETURN DISTINCT b } RETURN c, b.i",
+				"RETURN c, COUNT { "+match+" RETURN DISTINCT b }",
+			))
+		}
+	}
+}
+
+func TestSearchesFromManyStartsShareTheirWork(t *testing.T) {
+	d := newDatabase(t)
+	mustRun(t, d, "UNWIND range(0, 499) AS i CREATE (:V {id: i})")
+	mustRun(t, d, "MATCH (a:V), (b:V) WHERE b.id IN [(a.id + 1) % 500, a.id * 7 % 500] CREATE (a)-[:E]->(b)")
+	for _, bounds := range []string{"1..", "1..12"} {
+		if rows := profiledRows(t, d, "MATCH (:V)-[:E*"+bounds+"]->(b) RETURN count(DISTINCT b)", nil); rows > 20_000 {
+			t.Errorf("*%s makes %d rows", bounds, rows)
+		}
+	}
+}
+
+func TestAnOrderIsNotReadForARareValueOfAnotherNode(t *testing.T) {
+	d := newDatabase(t)
+	mustRun(t, d, "CREATE INDEX FOR (n:Post) ON (n.rank)")
+	mustRun(t, d, "UNWIND range(1, 20000) AS i CREATE (:User {name: 'n' + i})-[:LIKES]->(:Post {rank: i})")
+	mustRun(t, d, "CALL db.awaitIndexes()")
+	query := "MATCH (u:User {name: 'n7'})-[:LIKES]->(p:Post) RETURN p.rank ORDER BY p.rank DESC LIMIT 1"
+	if p := plan(d.explain(query)); strings.Contains(p, "NodeIndexScan") {
+		t.Errorf("the plan is %s", p)
+	}
+}

@@ -162,6 +162,8 @@ func (b *builder) solve(o *order, i int) bool {
 	if !pruned {
 		step = op{name: x.operator(a), details: details, rows: a.rows, build: b.expand(x, a, earlier, onPath), many: b.expandMany(x, a, earlier)}
 		step = b.avoidingDense(step, x, a, earlier)
+	} else if i == len(o.actions)-1 && at > 0 && b.startsForgotten(x, a) {
+		b.ops[0] = covering(b.ops[0], x)
 	}
 	b.ops = append(b.ops, step)
 	if !b.p.repeatable && !pruned { // no later part can share a relationship with a pruned one

@@ -448,6 +448,11 @@ func (pl *planner) led(best *plan.Op) *order {
 	if w == nil || w.wanted(pl.r) == 0 || len(pl.p.hints) > 0 {
 		return nil
 	}
+	for _, n := range pl.p.nodes { // a rare value anywhere may leave fewer rows than are wanted, whatever the estimate
+		if slices.ContainsFunc(n.must, func(label string) bool { return pl.rare(n, label) }) {
+			return nil
+		}
+	}
 	for i, n := range pl.p.nodes {
 		for _, x := range pl.r.indexes() {
 			if n.slot != w.slot || n.bound || !n.sortedBy(x, w.key) {

@@ -324,8 +324,9 @@ func (x *patternRel) reachWithinChunks(haveFrom bool) source {
 					return err
 				}
 			}
-			frontier := []graph.NodeID{start}
-			for depth := int64(0); ok && len(frontier) > 0 && (x.max < 0 || depth < x.max); depth++ {
+			covered := r.coverages[x].begin()
+			frontier, err := covered.uncovered(r, x, 0, []graph.NodeID{start})
+			for depth := int64(0); err == nil && ok && len(frontier) > 0 && (x.max < 0 || depth < x.max); depth++ {
 				var reached []graph.NodeID
 				back, pages := false, int64(0)
 				for _, at := range frontier {
@@ -380,9 +381,9 @@ func (x *patternRel) reachWithinChunks(haveFrom bool) source {
 				if err := r.chunks(slices.Clone(reached), toSlot, f, next); err != nil {
 					return err
 				}
-				frontier = reached
+				frontier, err = covered.uncovered(r, x, depth+1, reached)
 			}
-			return nil
+			return err
 		}
 	}
 }
