@@ -259,11 +259,17 @@ func (p *pattern) release(slot int, props *[]propEquals, inPattern map[int]bool)
 			if err != nil {
 				return graph.Null, err
 			}
-			have, err := r.property(f[slot], e.key)
-			if err != nil {
-				return graph.Null, err
+			entities := f[slot : slot+1]
+			if f[slot].Kind() == graph.KindList { // of a variable-length relationship
+				entities = f[slot].AsList()
 			}
-			return graph.Equal(have, want), nil
+			for _, entity := range entities {
+				have, err := r.property(entity, e.key)
+				if equal := graph.Equal(have, want); err != nil || !equal.IsTrue() {
+					return equal, err
+				}
+			}
+			return graph.Bool(true), nil
 		}})
 		if p.noted = p.noted[:0]; !e.deps[slot] {
 			p.note(slot, seek{kind: seekEqual, key: e.key, value: e.value, deps: e.deps})
