@@ -28,6 +28,7 @@ type database struct {
 	AllowedRegions       []string         `tfsdk:"allowed_regions"`
 	SecondariesPerRegion map[string]int64 `tfsdk:"secondaries_per_region"`
 	ReadOnly             bool             `tfsdk:"read_only"`
+	Enrichment           *string          `tfsdk:"tx_log_enrichment"`
 	SeedURI              *string          `tfsdk:"seed_uri"`
 	Protected            bool             `tfsdk:"deletion_protection"`
 }
@@ -50,6 +51,10 @@ func (*database) schema() schema.Schema {
 		"secondaries_per_region": mapOf(types.Int64Type, "Where the secondaries are. Must add up to secondaries."),
 		"read_only":              boolWithDefault("Whether writes are refused.", false),
 		"deletion_protection":    boolWithDefault("Whether a plan that drops the database fails.", true),
+		"tx_log_enrichment": schema.StringAttribute{
+			Optional: true, Description: "The mode of change data capture. Without it, a mode that is set by hand stays.",
+			Validators: []validator.String{stringvalidator.OneOf("OFF", "DIFF", "FULL")},
+		},
 		"seed_uri": schema.StringAttribute{
 			Optional: true, Sensitive: true, Description: "A backup to start from. Used only at creation.",
 		},
@@ -98,6 +103,9 @@ func (d *database) placement() parameters {
 
 func (d *database) create(ctx context.Context, c *client) error {
 	options := d.placement()
+	if d.Enrichment != nil {
+		options["txLogEnrichment"] = *d.Enrichment
+	}
 	if d.SeedURI != nil {
 		options["seedURI"] = *d.SeedURI
 	}
@@ -118,6 +126,9 @@ func (d *database) read(ctx context.Context, c *client) error {
 	d.ReadOnly = r.text("access") == "read-only"
 	options := r.nested("options")
 	d.Survive, d.AllowedRegions = optional[string](options, "survive"), options.texts("allowedRegions")
+	if d.Enrichment != nil { // turning capture off voids all cursors, so only an explicit OFF does
+		d.Enrichment = optional[string](options, "txLogEnrichment")
+	}
 	d.SecondariesPerRegion = map[string]int64{}
 	perRegion := options.nested("secondariesPerRegion")
 	for region := range perRegion {
@@ -140,6 +151,9 @@ func (d *database) update(ctx context.Context, c *client, old *database) error {
 		for option := range params {
 			changes = append(changes, "SET OPTION "+option+" $"+option)
 		}
+	}
+	if d.Enrichment != nil && !reflect.DeepEqual(d.Enrichment, old.Enrichment) {
+		changes, params["enrichment"] = append(changes, "SET OPTION txLogEnrichment $enrichment"), *d.Enrichment
 	}
 	if d.ReadOnly && !old.ReadOnly {
 		changes = append(changes, "SET ACCESS READ ONLY")
