@@ -60,8 +60,12 @@ var foreignGroups = []foreignGroup{
 		server.backup.* dbms.backup.*`},
 	{slog.LevelWarn, "Restrict procedures with DENY EXECUTE PROCEDURE.", `
 		dbms.security.procedures.allowlist=* dbms.security.procedures.whitelist=*`},
-	{slog.LevelWarn, "Java extensions, change data capture, sharding and remote aliases are absent.", `
-		*.unmanaged_extension_classes apoc.*=false db.cdc.* fabric.* dbms.security.keystore.* dbms.security.key.name`},
+	{slog.LevelWarn, "Java extensions and remote aliases are absent.", `
+		*.unmanaged_extension_classes apoc.*=false dbms.security.keystore.* dbms.security.key.name`},
+	{slog.LevelWarn, "Use the option txLogEnrichment, db.cdc.retention.time and db.cdc.retention.size.", `
+		db.cdc.*`},
+	{slog.LevelWarn, "Use CREATE COMPOSITE DATABASE: see docs/composites.md.", `
+		fabric.*`},
 	{slog.LevelWarn, "The query log has a fixed form: see docs/logs.md.", `
 		db.logs.query.*=false|OFF dbms.logs.query.*=false|OFF dbms.logs.http.enabled=false`},
 	{slog.LevelWarn, "Metrics are served to Prometheus: see server.metrics.prometheus.enabled.", `
