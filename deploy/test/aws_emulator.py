@@ -1,9 +1,10 @@
-"""moto's server, corrected in two places where it differs from AWS."""
+"""moto's server, corrected in three places where it differs from AWS."""
 
 from typing import Any
 
 from moto.ec2.models.instances import Instance
 from moto.route53.responses import Route53
+from moto.s3.models import FakeDeleteMarker
 from moto.server import main
 
 get_bool_param = Route53._get_bool_param
@@ -28,4 +29,5 @@ def terminate_and_detach(self: Instance) -> Any:
 if __name__ == "__main__":
     Route53._get_bool_param = infer_private_zone
     Instance.terminate = terminate_and_detach
+    FakeDeleteMarker.dispose = lambda _: None  # without it, emptying a versioned bucket fails
     main()
