@@ -7,6 +7,7 @@ import (
 	"graticule/graphstore"
 	"graticule/node/internal/activity"
 	"graticule/node/internal/cdc"
+	"graticule/node/internal/trigger"
 )
 
 // Snapshot returns the store's transaction of the current attempt, or nil.
@@ -19,7 +20,8 @@ func (t *Local) captures() bool { return t.db.Store.Capture().On() }
 // here; the statements then run again where it is.
 func (t *Local) describe(c *graphstore.Commit) error {
 	description := t.Description
-	if description == nil && t.Activity.Client().Origin != activity.Forwarded {
+	// A trigger's own transaction counts as forwarded, but no other server knows more about it.
+	if description == nil && (t.Activity.Client().Origin != activity.Forwarded || trigger.Within(t.Context)) {
 		description = t.Describe()
 	}
 	if description == nil || t.batched {
