@@ -50,6 +50,9 @@ func (a *administration) createDatabase(cmd *ast.CreateDatabase) (outcome, error
 	case old == nil && len(a.state.Databases)+len(a.state.Composites) >= a.n.Config.MaxDatabases():
 		return outcome{}, status.New("Neo.ClientError.Database.DatabaseLimitReached", "51N55", "Failed to create the specified database '%s': The total limit of %d databases is already reached. To create more, raise dbms.max_databases.", who, a.n.Config.MaxDatabases())
 	}
+	if err := checkCountAtLevel(a.state, old != nil); err != nil {
+		return outcome{}, err
+	}
 	if err := a.checkCompositeNames(cmd); err != nil {
 		return outcome{}, err
 	}
