@@ -1,5 +1,5 @@
 # Change data capture (docs/cdc.md). Needs Node.js.
-.PHONY: cdc-test
+.PHONY: cdc-test bench-cdc
 
 build/cdc/ready:
 	npm install --prefix build/cdc --no-audit --no-fund --loglevel=error \
@@ -8,3 +8,6 @@ build/cdc/ready:
 
 cdc-test: build build/cdc/ready ## GraphQL subscriptions across a killed leader, and change queries over Bolt 4.4
 	node e2e/cdc/clients.mjs
+
+bench-cdc: ## events a second through graticule cdc
+	go test ./cmd/graticule/cdc -run '^$$' -bench Follow -benchtime 3x

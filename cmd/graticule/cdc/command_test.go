@@ -29,7 +29,7 @@ func must(t testing.TB, err error) {
 }
 
 // serve starts a server whose default database captures changes.
-func serve(t *testing.T) (uri string, run func(query string)) {
+func serve(t testing.TB) (uri string, run func(query string)) {
 	cfg := node.Config{DataDir: t.TempDir(), User: "neo4j", Password: "captured"}
 	cfg.Bolt.Listen, cfg.HTTP.Listen = freeport.Address(t, "tcp"), freeport.Address(t, "tcp")
 	cfg.Cluster.Listen = freeport.Address(t, "udp")
