@@ -34,6 +34,8 @@ type System struct {
 	Aliases    []*catalog.Alias   `json:"aliases"`
 	Roles      []*catalog.Role    `json:"roles"`
 	Users      []*catalog.User    `json:"users"`
+
+	Composites []catalog.Composite `json:"composites,omitempty"`
 }
 
 // Database is the definition of a database.
@@ -52,7 +54,7 @@ type Database struct {
 func Of(s *catalog.State) *System {
 	out := &System{
 		Version: version, Default: s.Default, Allocation: s.Allocation,
-		Aliases: sorted(s.Aliases), Roles: sorted(s.Roles), Users: sorted(s.Users),
+		Aliases: sorted(s.Aliases), Roles: sorted(s.Roles), Users: sorted(s.Users), Composites: s.SortedComposites(),
 	}
 	for _, d := range s.Sorted() {
 		out.Databases = append(out.Databases, Database{
@@ -68,7 +70,7 @@ func Of(s *catalog.State) *System {
 
 func (e *System) needsLevel3() bool {
 	level2 := catalog.State{FormatLevel: replication.Level2}
-	return level2.Permits(catalog.Command{PutRoles: e.Roles, PutUsers: e.Users}) != nil
+	return len(e.Composites) > 0 || level2.Permits(catalog.Command{PutRoles: e.Roles, PutUsers: e.Users}) != nil
 }
 
 func sorted[V any](byName map[string]V) []V {
@@ -118,11 +120,15 @@ func Decode(data []byte) (*System, error) {
 			}
 		}
 	}
+	if err := e.checkComposites(); err != nil {
+		return nil, err
+	}
 	return &e, nil
 }
 
-// Restore returns the command that adds the users, roles, aliases and defaults to a cluster in state s, replacing
-// those of the same name. Whatever refers to a database that s lacks is left out and described in skipped.
+// Restore returns the command that adds the users, roles, composites, aliases and defaults to a cluster in state s,
+// replacing those of the same name. Whatever refers to a database that s lacks, or conflicts with a name in s, is left
+// out and described in skipped.
 func (e *System) Restore(s *catalog.State) (c catalog.Command, skipped []string, err error) {
 	users := maps.Clone(s.Users)
 	for _, u := range e.Users {
@@ -131,19 +137,24 @@ func (e *System) Restore(s *catalog.State) (c catalog.Command, skipped []string,
 	if !slices.ContainsFunc(sorted(users), isActiveAdmin) {
 		return c, nil, errors.New("the restore would leave no active user with the role admin")
 	}
+	if c.All, s, skipped, err = e.restoreComposites(s); err != nil {
+		return c, nil, err
+	}
 	first := catalog.Command{PutRoles: e.Roles, PutUsers: e.Users, Allocation: &e.Allocation}
-	if s.Database(e.Default) != nil {
+	if _, composite := s.Composite(e.Default); composite || s.Database(e.Default) != nil {
 		first.SetDefault = e.Default
 	} else {
 		skipped = append(skipped, fmt.Sprintf("default database: %s does not exist", e.Default))
 	}
 	c.All = append(c.All, first)
 	for _, a := range e.Aliases {
-		switch {
+		switch why := misplaced(a, s); {
 		case s.Database(a.Target) == nil:
 			skipped = append(skipped, fmt.Sprintf("alias %s: database %s does not exist", a.Name, a.Target))
 		case s.Database(a.Name) != nil:
 			skipped = append(skipped, fmt.Sprintf("alias %s: a database has that name", a.Name))
+		case why != "":
+			skipped = append(skipped, fmt.Sprintf("alias %s: %s", a.Name, why))
 		default:
 			c.All = append(c.All, catalog.Command{PutAlias: a})
 		}

@@ -11,6 +11,7 @@ import (
 	"graticule/catalog"
 	"graticule/catalog/export"
 	"graticule/node/internal/auth"
+	"graticule/node/internal/failure"
 	"graticule/node/internal/local"
 	"graticule/replication/backup"
 )
@@ -21,6 +22,8 @@ var (
 	mayRestoreSystem = allOf("server_management", "alter_database", "create_alias", "alter_alias",
 		"create_user", "set_passwords", "set_auth", "set_user_status", "set_user_home_database",
 		"create_role", "assign_role", "remove_role", "assign_privilege", "remove_privilege")
+	// Only for a backup that holds some, so that roles which could restore before composites existed still can.
+	mayRestoreComposites = allOf("create_composite_database", "alter_composite_database")
 )
 
 func allOf(actions ...string) permission {
@@ -85,6 +88,12 @@ func (n *Server) restoreSystem(w http.ResponseWriter, r *http.Request) {
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
+	}
+	if g, loggedIn := r.Context().Value(grantsKey{}).(*auth.Grants); loggedIn && len(system.Composites) > 0 {
+		if err := mayRestoreComposites(g, r); err != nil {
+			n.refuse(w, r, failure.Of(err))
+			return
+		}
 	}
 	for r.Context().Err() == nil {
 		n.System.CatchUp(r.Context())

@@ -1,0 +1,37 @@
+package export
+
+import (
+	"reflect"
+	"strings"
+	"testing"
+
+	"graticule/catalog"
+	"graticule/internal/testing/golden"
+)
+
+func TestCompositesAreRestored(t *testing.T) {
+	s := example()
+	s.Default = "mall"
+	s.Composites = map[string]catalog.Composite{"mall": {ID: "c1", Name: "mall", Language: 25, Created: 1, LastStart: 2}}
+	s.Aliases["mall.eu"] = &catalog.Alias{Name: "mall.eu", Target: "orders", Composite: "mall"}
+	pinned := golden.Check(t, "composite.golden", golden.Bytes{Name: "system", Data: encode(t, s)})[0].Data
+	if got, skipped, err := restore(pinned, s.Databases); len(skipped) > 0 || !reflect.DeepEqual(got, s) {
+		t.Errorf("restored %+v, skipped %v (%v)", got, skipped, err)
+	}
+	if !strings.HasPrefix(string(pinned), `{"version":2,`) {
+		t.Error("older releases would restore the constituents as plain aliases")
+	}
+	for _, name := range []string{"mall", "mall.us"} {
+		databases := example().Databases
+		databases[name] = &catalog.Database{Name: name}
+		got, skipped, err := restore(pinned, databases)
+		if err != nil || len(got.Composites) > 0 || got.Aliases["mall.eu"] != nil || len(skipped) < 2 {
+			t.Errorf("beside database %s: restored %+v, skipped %v (%v)", name, got, skipped, err)
+		}
+	}
+	for _, edit := range [][2]string{{`"id":"c1"`, `"id":""`}, {`"composite":"mall"`, `"composite":"other"`}} {
+		if _, err := Decode([]byte(strings.Replace(string(pinned), edit[0], edit[1], 1))); err == nil {
+			t.Errorf("%s is accepted", edit[1])
+		}
+	}
+}
