@@ -41,6 +41,7 @@ type Door struct {
 	window   *graphstore.Window // write footprints of this term
 	inFlight map[graphstore.CommitID]struct{}
 	fenced   map[graphstore.CommitID]struct{}
+	stamp    int64 // the time of the newest proposal
 
 	queue        queue
 	lastProposal chan struct{} // closed when the newest proposal has its outcome
@@ -102,7 +103,7 @@ func (d *Door) admit(ctx context.Context, c *graphstore.Commit) (p proposal, err
 		return p, err
 	}
 	ctx, p.span = d.traces.Start(ctx, "raft.propose")
-	env := replication.Envelope{Kind: replication.KindChangeset, Term: d.term, Time: d.now().UnixNano()}
+	env := replication.Envelope{Kind: replication.KindChangeset, Term: d.term, Time: d.stampLocked()}
 	env.TraceID, env.SpanID = telemetry.Carried(ctx)
 	p.pending = d.group.Propose(c.AppendPayload(env.Append(entry)))
 	d.inFlight[c.ID] = struct{}{}
@@ -111,6 +112,13 @@ func (d *Door) admit(ctx context.Context, c *graphstore.Commit) (p proposal, err
 	d.lastProposal = p.done
 	d.queue.remove(func(t *ticket) bool { return t.claimedBy(c) })
 	return p, nil
+}
+
+// stampLocked returns the time of a commit. It is later than that of every earlier one, even if this leader's clock is
+// behind the last one's, so that a time names one place in the log.
+func (d *Door) stampLocked() int64 {
+	d.stamp = max(d.now().UnixNano(), d.stamp+1, d.store.AppliedTime()+1)
+	return d.stamp
 }
 
 func (d *Door) checkLocked(ctx context.Context, c *graphstore.Commit) error {

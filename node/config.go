@@ -68,6 +68,7 @@ type Config struct {
 	// RaftLogBytes is by how much a database's raft log grows between two snapshots, unless the database is larger;
 	// default 256 MiB.
 	RaftLogBytes int64
+	Archives     Archives
 	// Each replica keeps captured changes for ChangeRetentionTime (default 48 h), and until ChangeRetentionBytes of newer
 	// ones follow them (default 2 GiB).
 	ChangeRetentionTime  time.Duration

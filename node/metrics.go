@@ -71,6 +71,7 @@ func (s stateCollector) Collect(out chan<- prometheus.Metric) {
 	gauge(readyDesc, 1)
 	n.collectLinks(out)
 	n.collectSurvival(gauge)
+	n.collectArchives(gauge)
 	n.collectChanges(gauge)
 	gauge(levelDesc, float64(n.local.FormatLevel()))
 	gauge(infoDesc, 1, local.Version, runtime.Version(), n.local.Name(), n.cfg.Region, n.cfg.Zone)

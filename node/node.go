@@ -61,6 +61,7 @@ type Node struct {
 	admin      admin.Service
 	sessions   session.Manager
 	jobs       *jobs.Scheduler
+	archiving  archiving
 	http       httpapi.Server
 
 	cfg      Config                 // as it was at the start
@@ -88,6 +89,7 @@ func New(cfg Config) (*Node, error) {
 	n.local.Log = observe.Throttled(n.local.Log, "replication keeps failing", "did not trust a server")
 	n.local.EmulatedRTT = emulated(cfg.Emulate).RTT
 	n.wire()
+	n.wireArchives()
 	n.replicas.Init()
 	n.auth.Init()
 	n.prepareLogs()
@@ -111,7 +113,7 @@ func New(cfg Config) (*Node, error) {
 	n.sessions.Analytics = n.newAnalytics()
 	analytics := n.sessions.Analytics.Service
 	n.jobs = n.newJobs()
-	n.sessions.Engine = cypher.New(n.sessions.Procedures(apoc.JobProcedures(n.jobs), n.openTriggers(), n.serverProcedures(), cdc.Procedures(), n.admin.Procedures(), n.admin.PlacementProcedures(), n.admin.PinningProcedures(), analytics.Procedures()))
+	n.sessions.Engine = cypher.New(n.sessions.Procedures(apoc.JobProcedures(n.jobs), n.openTriggers(), n.serverProcedures(), cdc.Procedures(), n.admin.Procedures(), n.admin.PlacementProcedures(), n.admin.PinningProcedures(), n.admin.ArchiveProcedures(), analytics.Procedures()))
 	n.sessions.Engine.AddFunctions(analytics.Functions())
 	n.sessions.Engine.AddFunctions(apoc.TriggerFunctions())
 	n.sessions.Engine.Log = n.local.Log
@@ -156,6 +158,7 @@ func (n *Node) Run(ctx context.Context) error {
 		{"start the controller", func() (func(), error) { return n.startController(group, work) }},                // it bootstraps the catalog
 		{"join or found the system database", func() (func(), error) { return n.system.Open(gctx, group, work) }}, // needs the others
 		{"settle the cluster keys", func() (func(), error) { return nil, n.settleKeys(gctx) }},                    // asks the cluster it has joined
+		{"archive the system database", func() (func(), error) { return n.startArchives(group, work) }},           // the others are archived by their replicas
 		{"hold the copies placed here", func() (func(), error) { return n.replicas.Open(gctx, group, work) }},     // needs the catalog
 		{"maintain projected graphs", func() (func(), error) { return n.startAnalytics(group, work) }},            // by the catalog
 		{"run triggers", func() (func(), error) { return n.sessions.Triggers.Close, nil }},

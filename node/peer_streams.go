@@ -102,6 +102,7 @@ func (n *Node) peerOperations() peer.Operations {
 	ops := peer.Operations{}
 	n.system.Register(ops)
 	n.replicas.Register(ops)
+	n.registerArchives(ops)
 	n.sessions.Analytics.Register(ops)
 	ops.Handle("built-in-key", peerauth.Joiners, n.opAcceptsBuiltInKey)
 	ops.Handle(generationOp, peerauth.Members, n.opGeneration)

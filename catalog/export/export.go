@@ -48,6 +48,9 @@ type Database struct {
 	Offline     bool   `json:"offline,omitempty"`
 
 	Policy catalog.Policy `json:"policy,omitzero"`
+
+	Archive catalog.Archive `json:"archive,omitzero"`
+	Standby catalog.Standby `json:"standby,omitzero"`
 }
 
 // Of exports a state, with every list sorted by name.
@@ -60,6 +63,7 @@ func Of(s *catalog.State) *System {
 		out.Databases = append(out.Databases, Database{
 			Name: d.Name, Primaries: d.Primaries, Secondaries: d.Secondaries,
 			Language: d.Language, ReadOnly: d.ReadOnly, Offline: d.Offline, Policy: d.Policy,
+			Archive: d.Archive, Standby: d.Standby,
 		})
 	}
 	if out.needsLevel3() {

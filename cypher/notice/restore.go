@@ -6,3 +6,9 @@ import "graticule/status"
 func Restored(text string) status.Notification {
 	return topology("DatabaseRestored", "00000", "database restored", "The database was restored from an archive.", text)
 }
+
+// ArchiveBehind tells that a command has taken effect, and that the archive of its database has not caught up.
+func ArchiveBehind(database, why string) status.Notification {
+	text := "The archive of database `" + database + "` has not caught up: " + why + ". See dbms.archive.status()."
+	return waited("ArchiveBehind", "01000", "archive is behind", text, warning)
+}

@@ -146,6 +146,9 @@ func (c *cluster) command(s *server, region int, seeds []string) []string {
 	} {
 		command = append(command, "--set", fmt.Sprintf("%s=%v", name, value))
 	}
+	if s.index < len(c.clockOffsets) {
+		command = append(command, "--set", "server.cluster.emulated_clock_offset="+c.clockOffsets[s.index])
+	}
 	for _, setting := range c.settings {
 		command = append(command, "--set", setting)
 	}

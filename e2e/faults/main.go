@@ -21,10 +21,13 @@ type options struct {
 	seed                              uint64
 	faults, transactions, leaderReads int64
 	wan                               bool
+	weed                              string
+	restores                          int
 
-	settings  []string // override those of every server
-	spares    int      // servers without a replica
-	unstarted int      // the last servers, which the scenario starts
+	settings     []string // override those of every server
+	clockOffsets []string // by server
+	spares       int      // servers without a replica
+	unstarted    int      // the last servers, which the scenario starts
 }
 
 func main() {
@@ -38,12 +41,14 @@ func main() {
 	flag.Int64Var(&o.faults, "faults", 10, "history: faults to inject at least; each ten hold every kind")
 	flag.Int64Var(&o.transactions, "transactions", 500, "history: transactions to commit at least")
 	flag.Int64Var(&o.leaderReads, "reads", 2000, "reads: leader reads to check")
-	flag.IntVar(&o.megabytes, "megabytes", 1100, "catch-up: size of the database")
+	flag.IntVar(&o.megabytes, "megabytes", 1100, "catch-up, archive-large: size of the database")
 	flag.StringVar(&o.backup, "backup", "", "catch-up: absolute path of the database's backup, generated if missing")
 	flag.StringVar(&o.then, "then", "", "catch-up: a shell command to run against the demo afterwards")
 	flag.DurationVar(&o.duration, "duration", 0, "history: go on with faults for this long at least")
 	flag.IntVar(&o.steps, "steps", 4, "operator: actions in the sequence; 0 means each kind once")
 	flag.StringVar(&o.only, "only", "", "operator: comma-separated kinds of action to choose from")
+	flag.StringVar(&o.weed, "weed", "", "archive, standby: the program of SeaweedFS")
+	flag.IntVar(&o.restores, "restores", 50, "archive: restores to random transactions")
 	timeout := flag.Duration("timeout", time.Hour, "for all scenarios together")
 	flag.Parse()
 	log.SetFlags(log.Ltime)
@@ -57,6 +62,7 @@ func run(o options, names []string, timeout time.Duration) (err error) {
 		"history": checkHistory, "reads": checkReads, "slow-copy": checkSlowCopy, "catch-up": checkCatchUp,
 		"region-loss": checkRegionLoss, "churn": checkChurn,
 		"relay": checkRelay, "local-load": checkLocalLoad,
+		"archive": checkArchive, "standby": checkStandby, "archive-large": checkLargeArchive, "archive-figures": measureArchive,
 		"operator": checkOperator, "disk-trouble": checkDiskTrouble,
 	}
 	if len(names) == 0 {

@@ -25,6 +25,8 @@ type operator struct {
 	random *rand.Rand
 	load   *history
 	quiet  sync.RWMutex // held exclusively while clients must not write
+
+	archive *archived // nil unless the database is archived
 }
 
 type action struct {
@@ -49,9 +51,15 @@ var actions = []action{
 	{"old-folder", (*operator).restoreFolder},
 }
 
-func checkOperator(ctx context.Context, o options) error {
+func checkOperator(ctx context.Context, o options) error { return operate(ctx, o, nil) }
+
+func operate(ctx context.Context, o options, archive *archived) error {
+	actions := actions
+	if archive != nil {
+		actions = slices.Concat(actions, archiveActions)
+	}
 	random := rand.New(rand.NewPCG(o.seed, 1<<34))
-	sequence, err := chooseActions(random, o.only, o.steps)
+	sequence, err := chooseActions(random, actions, o.only, o.steps)
 	if err != nil {
 		return err
 	}
@@ -61,16 +69,22 @@ func checkOperator(ctx context.Context, o options) error {
 		"server.disk.reserve=1m",
 	}
 	return withCluster(ctx, o, spread(operatorServers), func(c *cluster) error {
-		op := &operator{cluster: c, random: random, load: &history{c: c, began: time.Now(), failures: map[string]int{}}}
+		op := &operator{cluster: c, random: random, archive: archive, load: &history{c: c, began: time.Now(), failures: map[string]int{}}}
 		w := newWorkers(ctx)
 		defer w.stop()
-		if err := op.startLoad(w); err != nil {
+		if err := errors.Join(op.keepArchived(ctx), op.startLoad(w)); err != nil {
 			return err
+		}
+		if archive != nil {
+			op.watchStates(w)
 		}
 		for _, a := range sequence {
 			log.Printf("%5d committed; %s", op.load.committed.Load(), a.name)
 			if err := a.run(op, ctx); err != nil {
 				return fmt.Errorf("%s: %w", a.name, err)
+			}
+			if err := op.keepArchived(ctx); err != nil {
+				return err
 			}
 		}
 		if err := op.settle(ctx); err != nil {
@@ -80,11 +94,11 @@ func checkOperator(ctx context.Context, o options) error {
 		return errors.Join(
 			compareHashes(ctx, c.routed, "neo4j", usualPrimaries+usualSecondaries),
 			compareHashes(ctx, c.routed, "system", operatorServers),
-			op.load.judge(ctx))
+			op.load.judge(ctx), op.judgeArchives(ctx))
 	})
 }
 
-func chooseActions(random *rand.Rand, only string, steps int) (sequence []action, err error) {
+func chooseActions(random *rand.Rand, actions []action, only string, steps int) (sequence []action, err error) {
 	kinds := actions
 	if only != "" {
 		kinds = nil

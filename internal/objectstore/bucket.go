@@ -34,7 +34,7 @@ type bucket struct {
 	prefix       string // empty, or ends with a slash
 }
 
-func (o Options) openBucket(ctx context.Context, scheme, name, prefix string) (Folder, error) {
+func (o Options) openBucket(ctx context.Context, scheme, name, prefix string) (*bucket, error) {
 	b := &bucket{scheme: scheme, name: name}
 	if prefix != "" {
 		b.prefix = prefix + "/"

@@ -46,7 +46,11 @@ func (o Options) OpenFolder(ctx context.Context, location string) (Folder, error
 	if err != nil {
 		return nil, err
 	}
-	return o.openBucket(ctx, u.Scheme, u.Host, strings.Trim(u.Path, "/"))
+	b, err := o.openBucket(ctx, u.Scheme, u.Host, strings.Trim(u.Path, "/"))
+	if err != nil {
+		return nil, err
+	}
+	return b, nil
 }
 
 // OpenFolder is that of the zero Options.

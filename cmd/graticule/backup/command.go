@@ -22,7 +22,14 @@ type options struct {
 	retention  retention
 	progress   time.Duration
 	storage    objectstore.Options
+
+	recipientKeys []string
+	recipients    backup.Recipients
+	identityFile  string
+	keys          backup.Identities
 }
+
+const identityUsage = "file with the secret keys of age, for what is encrypted"
 
 // Command gives the backup command.
 func Command() *cobra.Command {
@@ -54,14 +61,24 @@ func Command() *cobra.Command {
 	f.IntVar(&o.retention.count, "keep", 0, "after a successful backup, keep this many of the database and delete older ones")
 	f.IntVar(&o.retention.days, "keep-days", 0, "likewise, keep those of this many days; with --keep, what either one keeps")
 	f.DurationVar(&o.progress, "progress", 5*time.Second, "interval of progress lines on standard error; 0 for none")
+	f.StringSliceVar(&o.recipientKeys, "recipient", nil, "encrypt to this public key of age; may be repeated")
+	c.PersistentFlags().StringVar(&o.identityFile, "identity-file", "", identityUsage)
 	c.PersistentFlags().DurationVar(&o.storage.IdleTimeout, "idle-timeout", objectstore.IdleTimeout,
 		"give up on a server or bucket that sends and takes nothing for this long")
-	c.PersistentPreRunE = func(*cobra.Command, []string) error {
+	c.PersistentPreRunE = func(cmd *cobra.Command, _ []string) (err error) {
 		if o.storage.IdleTimeout <= 0 {
 			return errors.New("--idle-timeout must be positive")
 		}
-		return nil
+		if o.recipients, err = backup.ParseRecipients(o.recipientKeys); err == nil {
+			o.keys, err = backup.ReadIdentities(o.identityFile)
+		}
+		if cmd.Flags().Changed("recipient") && !o.recipients.Any() && err == nil {
+			err = errors.New("--recipient is empty")
+		}
+		cmd.SilenceUsage = err != nil
+		return err
 	}
+	c.AddCommand(o.inspectCommand(), o.drillCommand(), keygenCommand())
 	c.AddCommand(&cobra.Command{
 		Use: "check FILE…", Short: "Read backup files and tell whether they are whole", Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, files []string) error {
@@ -94,6 +111,10 @@ func (o *options) check(ctx context.Context, file string) (backup.Meta, error) {
 	}
 	defer f.Close()
 	source := &transfer{ReadCloser: f}
-	meta, err := backup.Check(source)
+	content, err := o.keys.Decrypt(source)
+	if err != nil {
+		return backup.Meta{}, source.cause(err)
+	}
+	meta, err := backup.Check(content)
 	return meta, source.cause(err)
 }

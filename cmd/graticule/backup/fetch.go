@@ -50,7 +50,7 @@ func (o *options) run(cmd *cobra.Command, databases []string) error {
 // user may back up but not access.
 func (o *options) allDatabases(cmd *cobra.Command, server *httpclient.Client) ([]string, error) {
 	body, _, err := o.download(cmd.Context(), server, systemDatabase)
-	system, err := readSystem(body, err)
+	system, err := readSystem(body, err, backup.Identities{})
 	if err != nil {
 		return nil, err
 	}
@@ -66,11 +66,15 @@ func (o *options) allDatabases(cmd *cobra.Command, server *httpclient.Client) ([
 }
 
 // readSystem decodes and closes the result of opening a backup of system.
-func readSystem(r io.ReadCloser, err error) (*export.System, error) {
+func readSystem(r io.ReadCloser, err error, keys backup.Identities) (*export.System, error) {
 	if err != nil {
 		return nil, err
 	}
-	content, err := backup.ReadDocument(r, export.FileName, export.MaxSize)
+	var content []byte
+	plain, err := keys.Decrypt(r)
+	if err == nil {
+		content, err = backup.ReadDocument(plain, export.FileName, export.MaxSize)
+	}
 	if err = errors.Join(err, r.Close()); err != nil {
 		return nil, err
 	}
@@ -98,7 +102,7 @@ func (o *options) backUp(cmd *cobra.Command, server *httpclient.Client, folder o
 		return fmt.Errorf("the backup names an invalid database, %q", meta.Database)
 	}
 	source := withProgress(io.MultiReader(&header, body), cmd.ErrOrStderr(), database, o.progress)
-	if err := putVerified(ctx, folder, name, source); err != nil {
+	if err := putVerified(ctx, folder, name, source, o.recipients); err != nil {
 		return body.cause(err)
 	}
 	tell(cmd.OutOrStdout(), folder.Locate(name), meta)
@@ -109,7 +113,7 @@ func (o *options) backUp(cmd *cobra.Command, server *httpclient.Client, folder o
 }
 
 // putVerified withholds the end of the file until its checksum has matched, so a damaged backup never appears.
-func putVerified(ctx context.Context, folder objectstore.Folder, name string, source io.Reader) error {
+func putVerified(ctx context.Context, folder objectstore.Folder, name string, source io.Reader, to backup.Recipients) error {
 	r, w := io.Pipe()
 	stored := make(chan error)
 	go func() {
@@ -117,7 +121,13 @@ func putVerified(ctx context.Context, folder objectstore.Folder, name string, so
 		r.CloseWithError(err)
 		stored <- err
 	}()
-	_, err := backup.Check(io.TeeReader(source, w))
+	encrypted, err := to.Encrypt(w)
+	if err == nil {
+		_, err = backup.Check(io.TeeReader(source, encrypted))
+	}
+	if err == nil {
+		err = encrypted.Close()
+	}
 	w.CloseWithError(err)
 	return <-stored
 }

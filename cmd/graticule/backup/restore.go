@@ -2,6 +2,7 @@ package backup
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -13,10 +14,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"graticule/catalog"
 	"graticule/catalog/export"
 	"graticule/cmd/graticule/internal/httpclient"
 	"graticule/internal/objectstore"
+	"graticule/replication/archive"
+	"graticule/replication/backup"
 )
 
 type restoreOptions struct {
@@ -25,6 +27,20 @@ type restoreOptions struct {
 	replace                 []string
 	primaries, secondaries  int
 	dryRun, ignorePlacement bool
+	as, archiveURI          string
+	identityFile            string
+	progress                time.Duration
+
+	point archive.Until
+	keys  backup.Identities
+	log   io.Writer
+}
+
+// source is a cluster to rebuild.
+type source struct {
+	system   *export.System
+	seeds    map[string]string // by database
+	archived bool              // the seeds are archives
 }
 
 // RestoreCommand returns `graticule restore`.
@@ -32,21 +48,30 @@ func RestoreCommand() *cobra.Command {
 	var o restoreOptions
 	cmd := &cobra.Command{
 		Use:   "restore [DATABASE…]",
-		Short: "Rebuild a cluster from the files of `backup --all`",
-		Long: `Creates each database from its newest backup, with the topology it had, then restores system: users with
+		Short: "Restore a database from its archive, or rebuild a cluster from archives or the files of `backup --all`",
+		Long: `Given the archive of a database, restores it to its end, or to just before the time or transaction id of --until.
+
+Given the archive of system or a folder of backups, it rebuilds a cluster:
+creates each database from its archive or newest backup, with the topology it had, then restores system: users with
 their passwords, roles, privileges and aliases, replacing those of the same name. With names, restores only those.
 
 The servers read the backups themselves, so they need access to the bucket or folder too.`,
-		Example: "  graticule restore --from-path s3://bucket/prod --to db1:7474 --replace neo4j",
+		Example: "  graticule restore --from-path s3://bucket/orders --until 2026-03-01T12:00:00Z --as orders-before\n" +
+			"  graticule restore --from-path s3://bucket/prod --to db1:7474 --replace neo4j",
 		RunE: func(cmd *cobra.Command, databases []string) error {
 			cmd.SilenceUsage = true
+			o.log = cmd.ErrOrStderr()
 			return o.run(cmd.Context(), cmd.OutOrStdout(), databases)
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&o.from, "from-path", ".", "folder with the backups, s3://bucket/prefix or gs://bucket/prefix")
+	f.StringVar(&o.from, "from-path", ".", "an archive or the folder with the backups: a path, s3://bucket/prefix or gs://bucket/prefix")
 	f.StringVar(&o.to, "to", "localhost:7474", "HTTP address of a server of the new cluster (host:port, or a URL)")
-	f.StringVar(&o.until, "until", "", "ignore backups taken after this time, such as 2026-03-01T12:00:00Z")
+	f.StringVar(&o.until, "until", "", "stop before this time, such as 2026-03-01T12:00:00Z, or transaction id; later backups are ignored")
+	f.StringVar(&o.as, "as", "", "the name that the database of an archive gets")
+	f.StringVar(&o.archiveURI, "archive-uri", "", "where that database is archived from now on")
+	f.StringVar(&o.identityFile, "identity-file", "", identityUsage+"; the servers need it too")
+	f.DurationVar(&o.progress, "progress", 5*time.Second, "interval of progress lines on standard error; 0 for none")
 	f.StringSliceVar(&o.replace, "replace", nil, "existing databases that may be replaced; their data is lost")
 	f.IntVar(&o.primaries, "primaries", -1, "primaries of each database; -1 keeps what it had")
 	f.IntVar(&o.secondaries, "secondaries", -1, "secondaries of each database; -1 keeps what it had")
@@ -61,19 +86,51 @@ func (o *restoreOptions) run(ctx context.Context, out io.Writer, names []string)
 	if err != nil {
 		return err
 	}
+	if o.point, err = parsePoint("until", o.until); err != nil {
+		return err
+	}
+	if o.keys, err = backup.ReadIdentities(o.identityFile); err != nil {
+		return err
+	}
+	a, err := o.findArchive(ctx)
+	var from *source
+	switch {
+	case err != nil:
+	case a != nil && a.Database != systemDatabase:
+		return o.restoreOne(ctx, out, server, a, names)
+	case o.as != "" || o.archiveURI != "":
+		err = fmt.Errorf("--as and --archive-uri need the archive of one database, which %s is not", o.from)
+	case a != nil:
+		from, err = o.archivedCluster(ctx, a)
+	default:
+		from, err = o.backedUpCluster(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	return o.rebuild(ctx, out, server, from, names)
+}
+
+func (o *restoreOptions) backedUpCluster(ctx context.Context) (*source, error) {
 	newest, err := o.newestBackups(ctx)
 	if err != nil {
+		return nil, err
+	}
+	file, err := objectstore.Open(ctx, newest[systemDatabase])
+	system, err := readSystem(file, err, o.keys)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", newest[systemDatabase], err)
+	}
+	return &source{system: system, seeds: newest}, nil
+}
+
+func (o *restoreOptions) rebuild(ctx context.Context, out io.Writer, server *httpclient.Client, from *source, names []string) error {
+	system, newest := from.system, from.seeds
+	databases, err := selectDatabases(from, names, out)
+	if err != nil {
 		return err
 	}
-	system, err := readSystem(objectstore.Open(ctx, newest[systemDatabase]))
-	if err != nil {
-		return fmt.Errorf("%s: %w", newest[systemDatabase], err)
-	}
-	databases, err := selectDatabases(system, newest, names, out)
-	if err != nil {
-		return err
-	}
-	if err := o.checkConflicts(ctx, server, databases); err != nil {
+	if _, err := o.checkConflicts(ctx, server, databases); err != nil {
 		return err
 	}
 	for _, d := range databases {
@@ -81,7 +138,7 @@ func (o *restoreOptions) run(ctx context.Context, out io.Writer, names []string)
 		if o.dryRun {
 			continue
 		}
-		if err := o.restoreDatabase(ctx, server, d, newest[d.Name]); err != nil {
+		if err := o.restoreDatabase(ctx, out, server, d, from); err != nil {
 			return fmt.Errorf("restore %s: %w", d.Name, err)
 		}
 	}
@@ -103,9 +160,8 @@ func containsName(names []string, name string) bool {
 
 // newestBackups returns the location of each database's newest backup.
 func (o *restoreOptions) newestBackups(ctx context.Context) (map[string]string, error) {
-	until, err := time.Parse(time.RFC3339, o.until)
-	if err != nil && o.until != "" {
-		return nil, fmt.Errorf("--until %q: expected a time such as 2026-03-01T12:00:00Z", o.until)
+	if o.point.Txn != 0 {
+		return nil, fmt.Errorf("--until %q: expected a time such as 2026-03-01T12:00:00Z, since %s is no archive", o.until, o.from)
 	}
 	folder, err := objectstore.OpenFolder(ctx, o.from)
 	if err != nil {
@@ -117,7 +173,7 @@ func (o *restoreOptions) newestBackups(ctx context.Context) (map[string]string, 
 	}
 	newest := map[string]string{}
 	for _, f := range files {
-		if newest[f.database] == "" && (o.until == "" || !f.taken.After(until)) {
+		if newest[f.database] == "" && (o.until == "" || !f.taken.After(o.point.Time)) {
 			newest[f.database] = folder.Locate(f.name)
 		}
 	}
@@ -128,7 +184,8 @@ func (o *restoreOptions) newestBackups(ctx context.Context) (map[string]string, 
 	return newest, nil
 }
 
-func selectDatabases(system *export.System, newest map[string]string, names []string, out io.Writer) ([]export.Database, error) {
+func selectDatabases(from *source, names []string, out io.Writer) ([]export.Database, error) {
+	system, newest := from.system, from.seeds
 	known := []string{systemDatabase}
 	var selected []export.Database
 	for _, d := range system.Databases {
@@ -137,6 +194,8 @@ func selectDatabases(system *export.System, newest map[string]string, names []st
 		case len(names) > 0 && !containsName(names, d.Name):
 		case newest[d.Name] != "":
 			selected = append(selected, d)
+		case from.archived && len(names) == 0:
+			_, _ = fmt.Fprintf(out, "skipped database %s: it was not archived\n", d.Name)
 		case d.Offline && len(names) == 0:
 			_, _ = fmt.Fprintf(out, "skipped database %s: it was stopped and has no backup\n", d.Name)
 		default:
@@ -151,52 +210,54 @@ func selectDatabases(system *export.System, newest map[string]string, names []st
 	return selected, nil
 }
 
-// checkConflicts fails before anything is changed.
-func (o *restoreOptions) checkConflicts(ctx context.Context, server *httpclient.Client, databases []export.Database) error {
+// checkConflicts fails before anything is changed. It returns the databases that will be replaced.
+func (o *restoreOptions) checkConflicts(ctx context.Context, server *httpclient.Client, databases []export.Database) (replaced []string, _ error) {
 	existing, err := server.WithIdleTimeout(objectstore.IdleTimeout).System(ctx, "SHOW DATABASES YIELD name", nil)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	var conflicts []string
 	for _, d := range databases {
 		exists := slices.ContainsFunc(existing, func(r httpclient.Row) bool { return r.Text("name") == d.Name })
 		if exists && !containsName(o.replace, d.Name) {
 			conflicts = append(conflicts, d.Name)
+		} else if exists {
+			replaced = append(replaced, d.Name)
 		}
 	}
 	if len(conflicts) > 0 {
-		return fmt.Errorf("some databases exist already; to discard their data, add --replace %s", strings.Join(conflicts, ","))
+		return nil, fmt.Errorf("some databases exist already; to discard their data, add --replace %s", strings.Join(conflicts, ","))
 	}
-	return nil
+	return replaced, nil
 }
 
-func (o *restoreOptions) restoreDatabase(ctx context.Context, server *httpclient.Client, d export.Database, seed string) error {
-	if !objectstore.IsURI(seed) {
-		path, err := filepath.Abs(seed)
-		if err != nil {
+// asURI returns the URI by which servers read a location.
+func asURI(location string) (string, error) {
+	if objectstore.IsURI(location) {
+		return location, nil
+	}
+	path, err := filepath.Abs(location)
+	return (&url.URL{Scheme: "file", Path: path}).String(), err
+}
+
+func (o *restoreOptions) restoreDatabase(ctx context.Context, out io.Writer, server *httpclient.Client, d export.Database, from *source) error {
+	options, err := o.seedOptions(from.seeds[d.Name], from.archived)
+	if err != nil {
+		return err
+	}
+	if !o.ignorePlacement {
+		policy, _ := json.Marshal(d.Policy) // plain data, whose keys are the names of the options
+		if err := json.Unmarshal(policy, &options); err != nil {
 			return err
 		}
-		seed = (&url.URL{Scheme: "file", Path: path}).String()
 	}
-	if o.ignorePlacement {
-		d.Policy = catalog.Policy{}
-	}
-	options := struct {
-		catalog.Policy        // its JSON keys are the names of the options
-		Seed           string `json:"seedURI"`
-	}{d.Policy, seed}
-	parameters := map[string]any{"name": d.Name, "options": options}
 	for _, statement := range o.statements(d) {
-		// Cypher 5 reports the outcome of WAIT as one row per server.
-		replicas, err := server.System(ctx, "CYPHER 5 "+statement+" WAIT 86400 SECONDS", parameters)
-		if err != nil {
+		if err := o.administer(ctx, out, server, statement+waitClause, map[string]any{"name": d.Name, "options": options}); err != nil {
 			return err
 		}
-		for _, r := range replicas {
-			if r["success"] != true {
-				return fmt.Errorf("%s: %s", r.Text("address"), r.Text("message"))
-			}
-		}
+	}
+	if d.Archive.URI != "" {
+		_, _ = fmt.Fprintf(out, "%s: it has a new history now, which needs a new archiveURI to be archived\n", d.Name)
 	}
 	return nil
 }

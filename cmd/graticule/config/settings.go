@@ -44,7 +44,7 @@ const (
 
 // settings lists every setting by its Neo4j name where Neo4j has one.
 func settings() []setting {
-	return slices.Concat(generalSettings(), restrictionSettings(), policySettings(), signOnSettings())
+	return slices.Concat(generalSettings(), restrictionSettings(), archiveSettings(), policySettings(), signOnSettings())
 }
 
 func generalSettings() []setting {

@@ -25,6 +25,8 @@ type outcome struct {
 	database   *catalog.Database // to wait for, as wait says
 	wait       ast.Wait
 	everywhere bool // the database is a composite
+
+	awaitsArchive bool // of that database; see awaitArchive
 }
 
 // Admin executes a command that changes the catalog.
@@ -43,6 +45,9 @@ func (c *commander) Admin(ctx context.Context, cmd ast.Command, params *graph.Ma
 		}
 		out.tell(arrivals, version)
 	}
+	if err == nil && out.awaitsArchive {
+		out.notes = append(out.notes, c.awaitArchive(ctx, out.database.ID)...)
+	}
 	return cypher.AdminResult{Columns: out.columns, Rows: out.rows, Updates: out.updates, Notes: out.notes}, err
 }
 
@@ -53,14 +58,16 @@ func (a *administration) do(cmd ast.Command) (outcome, error) {
 	}
 	switch cmd := cmd.(type) {
 	case *ast.CreateDatabase:
-		return a.createDatabase(cmd)
+		return a.createWithArchives(cmd)
 	case *ast.AlterDatabase:
-		return a.alterDatabase(cmd)
+		return a.alterWithArchives(cmd)
 	case *ast.DropDatabase:
+		a.flushOnce(a.state.Database(a.name(cmd.Name)))
 		return a.dropDatabase(cmd)
 	case *ast.StartDatabase:
 		return a.setOffline(cmd.Name, cmd.Wait, false)
 	case *ast.StopDatabase:
+		a.flushOnce(a.state.Find(a.name(cmd.Name)))
 		return a.setOffline(cmd.Name, cmd.Wait, true)
 	case *ast.CreateAlias:
 		return a.createAlias(cmd)

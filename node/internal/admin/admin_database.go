@@ -13,6 +13,7 @@ import (
 	"graticule/graph"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
+	"graticule/node/internal/replica"
 	"graticule/node/internal/seedsource"
 	"graticule/status"
 )
@@ -109,7 +110,7 @@ func (a *administration) fetchSeed(d *catalog.Database, uri string) error {
 		return g.MayLoad()
 	}
 	a.step.seeded = d
-	return a.n.Replicas.FetchSeed(a.ctx, a.state, d, uri, limits)
+	return a.fetchSource(d, replica.Seed{URI: uri, Limits: limits})
 }
 
 // databaseOptions gives the URI of the seed that the options name, "" when they
@@ -137,7 +138,7 @@ func databaseOptions(e ast.Expr, params *graph.Map) (seed string, err error) {
 			if policyOption(k) != "" || isCaptureOption(k) {
 				continue
 			}
-			return "", status.New(status.ArgumentError, "22N04", "Could not create database with unrecognised option(s): '%s'. Expected 'existingData', 'seedURI', 'txLogEnrichment', "+policyOptionNames+". Other ways of seeding and choosing a store format are not available.", k)
+			return "", status.New(status.ArgumentError, "22N04", "Could not create database with unrecognised option(s): '%s'. Expected 'existingData', 'seedURI', 'seedRestoreUntil', 'archiveURI', 'archiveRetention', 'archiveRecipients', 'txLogEnrichment', "+policyOptionNames+". Other ways of seeding and choosing a store format are not available.", k)
 		}
 	}
 	return seed, nil

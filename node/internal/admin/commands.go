@@ -107,6 +107,7 @@ func (c *commander) Show(ctx context.Context, cmd ast.Command, params *graph.Map
 		switch cmd.Kind {
 		case "DATABASES", "DEFAULT DATABASE", "HOME DATABASE":
 			rows = c.databases(ctx, cmd, params)
+			c.describeArchives(ctx, columns, rows)
 		case "SERVERS":
 			rows = c.servers(ctx)
 		case "USERS", "CURRENT USER":

@@ -46,6 +46,8 @@ type step struct {
 	expiry time.Time         // after which that database may take commits again; zero without one
 
 	renew func(context.Context) error // of the holds on the source; nil without any
+
+	archiving archiving
 }
 
 // expired tells whether the step has to be thought out again although the catalog is the same.

@@ -22,7 +22,7 @@ import (
 // for databases that have lost the majority of their primaries.
 func (c *commander) recreate(ctx context.Context, name string, options *graph.Map) error {
 	_, err := c.carryOut(ctx, func(a *administration) (outcome, error) {
-		d, err := a.anew(name, options)
+		d, err := a.recreateWithArchives(name, options)
 		if err != nil {
 			return outcome{}, err
 		}

@@ -10,7 +10,7 @@ import (
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
 	"graticule/node/internal/replica"
-	"graticule/node/internal/seedsource"
+	"graticule/replication/archive"
 )
 
 // Service executes administration commands.
@@ -25,6 +25,8 @@ type Deps struct {
 	Auth         Auth
 	System       System
 	Replicas     Replicas
+	Archives     Archives
+	Standbys     Standbys
 	ShowSettings func(g *auth.Grants, wanted []string) [][]graph.Value
 	Config       Config
 }
@@ -53,7 +55,7 @@ type System interface {
 type Replicas interface {
 	ChecksumOf(ctx context.Context, server string, database string, want replica.ChecksumRequest) (sum string, err error)
 	EnforceCapture(ctx context.Context, def *catalog.Database) error
-	FetchSeed(ctx context.Context, s *catalog.State, d *catalog.Database, uri string, limits seedsource.Limits) error
+	FetchSeed(ctx context.Context, s *catalog.State, d *catalog.Database, seed replica.Seed) (*archive.Result, error)
 	HaltSecondary(name string, on bool) ([][]graph.Value, error)
 	Hold(
 		ctx context.Context, def *catalog.Database, needed []string, use func(context.Context, replica.Holdings) error,

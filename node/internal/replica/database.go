@@ -159,6 +159,7 @@ func (n *Set) openDatabase(ctx context.Context, def catalog.Database, role strin
 	}
 	member := consensus.Config{Group: def.ID, Server: n.ID, Log: n.Logs, Dir: n.Path("databases", def.ID, "snapshots"), Machine: store, Network: n.Peers.RaftNetwork(def.ID), Heartbeats: n.Heartbeats, RTT: n.Peers.WorstRTT(), Distance: n.Peers.WorstRTT, Logger: n.Log.With("database", def.Name), Ready: func() { n.announceLead(def.ID) }, Observe: d.observe, Term: d.termOf, Level: n.FormatLevel, LogBytes: n.Config.RaftLogBytes}
 	member.Joining, member.Frees = preloaded, graphstore.EntryFrees
+	member.Retain = n.Archiving.retain(def.ID)
 	member.Abstain = func(server string) bool { return n.Generations.MustAbstain(ctx, def.ID, server) }
 	member.AppliedAt = func(ctx context.Context, server string) uint64 { return d.statusAt(ctx, server).Applied }
 	_ = stream.DiscardStaged(dir) // only wasted space; the next start tries again
@@ -184,7 +185,7 @@ func (n *Set) openDatabase(ctx context.Context, def catalog.Database, role strin
 	if damaged { // the store was restored by linking all tables of the snapshot, the vital ones too
 		d.Group.RenewSnapshot()
 	}
-	d.Door = commit.NewDoor(d.Group, store, time.Now, n.Traces)
+	d.Door = commit.NewDoor(d.Group, store, n.Archiving.now, n.Traces)
 	d.Door.FollowCapture(d.wantedCapture)
 	d.wg.Go(func() { d.tendDamage(ctx) })
 	d.wg.Add(1)
@@ -346,6 +347,8 @@ func (d *Replica) CommitTx(ctx context.Context, c *graphstore.Commit) (applied c
 				began = time.Now().Add(-peer.CallTimeout)
 			}
 			return d.settle(ctx, c.ID, began)
+		case errors.Is(err, commit.ErrNotLeader) && d.sealedError() != nil:
+			return applied, d.sealedError()
 		case errors.Is(err, commit.ErrNotLeader), errors.Is(err, failure.ErrNoAnswer), errors.Is(err, failure.ErrNoLeader):
 		case errors.Is(err, room.ErrFull) && !d.fullForGood(err, began): // another server may lead soon
 		default:

@@ -259,6 +259,7 @@ func (r *reconciler) open(ctx context.Context, def *catalog.Database, role lifec
 	if err != nil {
 		return err
 	}
+	d.startAttendants()
 	n.mu.Lock()
 	n.databases[def.ID] = d
 	delete(n.unopened, def.ID)

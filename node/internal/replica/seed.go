@@ -17,6 +17,8 @@ import (
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
 	"graticule/node/internal/seedsource"
+	"graticule/replication"
+	"graticule/replication/archive"
 	"graticule/replication/backup"
 	"graticule/replication/consensus"
 	"graticule/status"
@@ -31,15 +33,28 @@ type Seed struct {
 	Copy        string `json:"copy,omitempty"` // in place of URI: id of a database whose copy there is the seed
 	Incarnation uint64 `json:"incarnation"`    // of the new database
 	seedsource.Limits
+
+	// Of archives, from format level 3 on.
+	Name    string        `json:"name,omitzero"` // of the new database
+	Until   archive.Until `json:"until,omitzero"`
+	Standby bool          `json:"standby,omitzero"` // it goes on to follow the archive
+	Remote  string        `json:"remote,omitzero"`  // the database that the archive must be of
 }
 
 func (n *Set) seedPath(database string) string { return n.Path("databases", database, "seed") }
 
-// FetchSeed has the first founder that can reach a seed fetch it, and notes it in d.
-func (n *Set) FetchSeed(ctx context.Context, s *catalog.State, d *catalog.Database, uri string, limits seedsource.Limits) error {
-	payload, err := json.Marshal(Seed{URI: uri, Incarnation: d.Incarnation, Limits: limits})
-	if err != nil {
-		return err
+// FetchSeed has the first founder that can reach a seed fetch it, and notes it in d. The result is nil unless the seed
+// is an archive.
+func (n *Set) FetchSeed(ctx context.Context, s *catalog.State, d *catalog.Database, seed Seed) (result *archive.Result, _ error) {
+	seed.Incarnation = d.Incarnation
+	request := peer.Request{Op: "seed", Database: d.ID}
+	var answer any = new(bool)
+	if s.Level() >= replication.Level3 {
+		seed.Name, request.Op, answer = d.Name, opRestore, &result
+	}
+	var err error
+	if request.Payload, err = json.Marshal(seed); err != nil {
+		return nil, err
 	}
 	founders := slices.Clone(d.Founders)
 	if at := slices.Index(founders, n.ID); at > 0 { // what the client sees is most likely here
@@ -47,16 +62,21 @@ func (n *Set) FetchSeed(ctx context.Context, s *catalog.State, d *catalog.Databa
 	}
 	var tried []string
 	for _, id := range founders {
-		if err = n.StageAt(ctx, id, d.ID, payload); err == nil {
+		if id == n.ID {
+			result, err = n.stage(ctx, d.ID, seed)
+		} else {
+			err = n.Peers.CallLong(ctx, id, request, answer)
+		}
+		if err == nil {
 			d.Seeder = id
-			return nil
+			return result, nil
 		}
 		if ctx.Err() != nil {
-			return context.Cause(ctx)
+			return nil, context.Cause(ctx)
 		}
 		tried = append(tried, fmt.Sprintf("%s: %v", s.Servers[id].Name, err))
 	}
-	return status.New(status.ExecutionFailed, "50N42", "Failed to create the specified database '%s': none of its primaries could read the seed. %s.", d.Name, strings.Join(tried, "; "))
+	return nil, status.New(status.ExecutionFailed, "50N42", "Failed to create the specified database '%s': none of its primaries could read the seed. %s.", d.Name, strings.Join(tried, "; "))
 }
 
 // StageAt has a server stage a seed.
@@ -89,32 +109,38 @@ func (n *Set) stageSeed(ctx context.Context, database string, payload []byte) er
 	if err := json.Unmarshal(payload, &s); err != nil {
 		return err
 	}
+	_, err := n.stage(ctx, database, s)
+	return err
+}
+
+func (n *Set) stage(ctx context.Context, database string, s Seed) (result *archive.Result, err error) {
 	if err := n.Room.Err(); err != nil {
-		return err
+		return nil, err
 	}
 	dir := n.seedPath(database)
-	var err error
 	if s.Copy != "" {
 		err = n.copySeed(ctx, s.Copy, dir)
 	} else {
 		from := seedsource.Opener{
 			Limits: s.Limits, ImportDir: n.Config.ImportDir, Blocklist: n.Config.BlockedNets, IdleTimeout: seedsource.IdleTimeout,
 		}
-		if err = readSeed(ctx, from, s.URI, dir); err != nil && s.Confined {
+		if result, err = n.readSource(ctx, from, s, dir); err != nil && s.Confined {
 			n.Log.Warn("a seed cannot be read", "error", err)
 			err = seedsource.ErrConfined
 		}
 	}
-	if err == nil {
+	if err == nil && s.Standby {
+		err = graphstore.FoundStandby(dir, s.Incarnation)
+	} else if err == nil {
 		err = graphstore.Found(dir, s.Incarnation)
 	}
 	if err != nil {
-		return errors.Join(err, os.RemoveAll(n.Path("databases", database)))
+		return nil, errors.Join(err, os.RemoveAll(n.Path("databases", database)))
 	}
-	return nil
+	return result, nil
 }
 
-func readSeed(ctx context.Context, from seedsource.Opener, uri, dir string) error {
+func readSeed(ctx context.Context, from seedsource.Opener, uri string, keys backup.Identities, dir string) error {
 	r, err := openSeed(ctx, from, uri)
 	if err != nil {
 		return err
@@ -122,7 +148,11 @@ func readSeed(ctx context.Context, from seedsource.Opener, uri, dir string) erro
 	defer r.Close()
 	stop := context.AfterFunc(ctx, func() { r.Close() })
 	defer stop()
-	m, err := backup.Read(r, dir)
+	content, err := keys.Decrypt(r)
+	if err != nil {
+		return err
+	}
+	m, err := backup.Read(content, dir)
 	if err == nil && m.Database == local.SystemGroup {
 		return errors.New("it is a backup of users and roles, which `graticule restore` reads")
 	}
@@ -156,7 +186,11 @@ func openSeed(ctx context.Context, from seedsource.Opener, uri string) (io.ReadC
 func (n *Set) foundSeeded(member consensus.Config, founders []string) error {
 	dir := n.seedPath(member.Group)
 	if !n.Logs.Holds(member.Group) {
-		if err := consensus.Found(member, founders, dir); err != nil {
+		at, err := graphstore.CheckpointPosition(dir)
+		if err != nil {
+			return err
+		}
+		if err := consensus.FoundAt(member, founders, dir, at.Index); err != nil {
 			return err
 		}
 	}

@@ -21,6 +21,7 @@ import (
 // Set holds the replicas of this server.
 type Set struct {
 	Deps
+	Archiving Archiving // set like Deps
 
 	CommitSequence commitid.Sequence
 	Feeds          Feeds

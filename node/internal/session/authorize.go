@@ -55,6 +55,8 @@ func (t *transaction) checkWritable(s txn.Statement) error {
 	case s.Kind() == cypher.Admin && t.config.Read:
 		return status.InVersion(s.Version(), status.ReadAccess("system"))
 	case !s.Updates(), t.onComposite:
+	case def.IsStandby():
+		return status.New(code, "42N18", "Database '%s' is read only: it is a replica database until it is promoted.", def.Name)
 	case def.ReadOnly:
 		return status.New(code, "42N18", "Database '%s' is read only: it was altered to SET ACCESS READ ONLY.", def.Name)
 	case t.session.m.Config.ReadOnly(def.Name):

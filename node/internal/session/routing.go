@@ -56,6 +56,9 @@ func (m *Manager) routingTable(ctx context.Context, def *catalog.Database, conte
 	default:
 		table = m.fullTable(ctx, cfg, def, context)
 	}
+	if def.IsStandby() { // drivers fetch a new table when they need a writer, and so find it after the promotion
+		table.Write = nil
+	}
 	return bolt.RoutingTable{TTL: cfg.TTLOf(table), Database: def.Name, Route: table.Route, Read: table.Read, Write: table.Write}, nil
 }
 

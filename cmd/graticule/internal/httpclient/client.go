@@ -164,6 +164,8 @@ func (c *Client) Call(ctx context.Context, method, target string, jsonBody []byt
 }
 
 type queryReply struct {
+	Notifications []Note
+
 	Data struct {
 		Fields []string
 		Values [][]any
@@ -182,20 +184,29 @@ func (r Row) Text(column string) string {
 
 // System runs a statement on the system database.
 func (c *Client) System(ctx context.Context, statement string, parameters map[string]any) ([]Row, error) {
+	rows, _, err := c.SystemWithNotes(ctx, statement, parameters)
+	return rows, err
+}
+
+// Note is a notification of a statement.
+type Note struct{ Code, Description string }
+
+// SystemWithNotes is System that returns the notifications too.
+func (c *Client) SystemWithNotes(ctx context.Context, statement string, parameters map[string]any) ([]Row, []Note, error) {
 	request := map[string]any{"statement": statement}
 	if parameters != nil {
 		request["parameters"] = parameters
 	}
 	body, err := json.Marshal(request)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	var reply queryReply
 	if err := c.Call(ctx, http.MethodPost, "db/system/query/v2", body, &reply); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if len(reply.Errors) > 0 {
-		return nil, fmt.Errorf("%s: %s", reply.Errors[0].Code, reply.Errors[0].Message)
+		return nil, nil, fmt.Errorf("%s: %s", reply.Errors[0].Code, reply.Errors[0].Message)
 	}
 	rows := make([]Row, len(reply.Data.Values))
 	for i, values := range reply.Data.Values {
@@ -204,5 +215,5 @@ func (c *Client) System(ctx context.Context, statement string, parameters map[st
 			rows[i][reply.Data.Fields[j]] = values[j]
 		}
 	}
-	return rows, nil
+	return rows, reply.Notifications, nil
 }

@@ -1,0 +1,304 @@
+package admin
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"graticule/catalog"
+	"graticule/cypher/ast"
+	"graticule/cypher/notice"
+	"graticule/graph"
+	"graticule/node/internal/archiver"
+	"graticule/node/internal/local"
+	"graticule/node/internal/replica"
+	"graticule/replication"
+	"graticule/replication/archive"
+	"graticule/status"
+)
+
+const (
+	// archiveWait is how long a command waits for an archive to catch up. It goes on without it.
+	archiveWait = 10 * time.Second
+	// checkWait is how long a command waits for the answer of a new archive's bucket.
+	checkWait = 20 * time.Second
+)
+
+// archiving is what a step remembers of archives.
+type archiving struct {
+	seed     replica.Seed // what the options add to the seedURI
+	restored *archive.Result
+	checked  bool // the location is free and writable
+	flushed  bool
+}
+
+// mayArchive refuses a feature to those who may not use the server's credentials, and below its format level.
+func (a *administration) mayArchive(feature string) error {
+	if g := a.t.Grants(); g.Set != nil {
+		if err := g.DBMS("server_management"); err != nil {
+			return err
+		}
+	}
+	return a.state.Require(replication.Level3, feature)
+}
+
+// createWithArchives is createDatabase with the options about archives.
+func (a *administration) createWithArchives(cmd *ast.CreateDatabase) (outcome, error) {
+	plain, given, others := *cmd, map[string]graph.Value{}, graph.NewMap(0)
+	seeded := false
+	if options := literal(cmd.Options, a.params); options.Kind() == graph.KindMap {
+		for i := range options.AsMap().Len() {
+			key, v := options.AsMap().At(i)
+			if seeded = seeded || strings.EqualFold(key, "seedURI"); archiveOption(key) != "" {
+				given[archiveOption(key)] = v
+			} else {
+				others.Put(key, v)
+			}
+		}
+	}
+	old := a.state.Database(a.name(cmd.Name))
+	if cmd.OrReplace {
+		a.flushOnce(old)
+	}
+	if len(given) == 0 && !cmd.Replica {
+		return a.noteRestored(a.createDatabase(cmd))
+	}
+	config, standby, err := a.readCreateOptions(cmd, given, seeded)
+	if err != nil {
+		return outcome{}, err
+	}
+	if cmd.Replica {
+		others.Put("seedURI", graph.String(standby.PullURI))
+	}
+	// Before a restore, which takes long. A new database has a history that no archive holds.
+	if old == nil || cmd.OrReplace {
+		if err := a.checkLocation(config.URI, "", archive.Owner{History: "new"}); err != nil {
+			return outcome{}, err
+		}
+	}
+	plain.Options = &ast.Literal{Value: graph.MapOf(others)}
+	out, err := a.noteRestored(a.createDatabase(&plain))
+	if d := out.database; err == nil && d != nil { // which the command points to
+		if d.Archive = config; cmd.Replica {
+			standby.History = a.step.archiving.restored.Owner.History
+			d.Standby, d.ReadOnly = standby, true
+		}
+		out.awaitsArchive = cmd.Wait.Wait || d.Seeder != ""
+	}
+	return out, err
+}
+
+func (a *administration) readCreateOptions(
+	cmd *ast.CreateDatabase, given map[string]graph.Value, seeded bool,
+) (config catalog.Archive, standby catalog.Standby, err error) {
+	if err := a.mayArchive("an archive"); err != nil {
+		return config, standby, err
+	}
+	until, limited := given[optionUntil]
+	_, configured := given[optionReplica]
+	seed := &a.step.archiving.seed
+	switch {
+	case cmd.Composite:
+		err = invalidArgument("A composite database has no data to archive or restore. Give the options to its constituents.")
+	case cmd.Replica && (seeded || limited):
+		err = invalidArgument("A replica database begins with the archive that it follows, and takes no 'seedURI' or '%s'.", optionUntil)
+	case cmd.Replica:
+		standby, err = replicaOption(given[optionReplica])
+		seed.Standby, seed.Remote = true, standby.Remote
+	case configured:
+		err = invalidArgument("'%s' is an option of CREATE REPLICA DATABASE.", optionReplica)
+	case limited && !seeded:
+		err = invalidArgument("'%s' needs a 'seedURI' that names an archive.", optionUntil)
+	case limited:
+		seed.Until, err = untilOption(until)
+	}
+	if err == nil {
+		config, err = withArchiveOptions(config, given)
+	}
+	return config, standby, err
+}
+
+func (a *administration) noteRestored(out outcome, err error) (outcome, error) {
+	if r := a.step.archiving.restored; r != nil && err == nil {
+		out.notes = append(out.notes, notice.Restored(r.String()))
+	}
+	return out, err
+}
+
+// checkLocation refuses a URI that belongs to another database than the one with an id, or that cannot be written.
+func (a *administration) checkLocation(uri, id string, owner archive.Owner) error {
+	if uri == "" {
+		return nil
+	}
+	for _, d := range append(a.state.Sorted(), systemDefinition(a.state)) {
+		if d.ID != id && d.Archive.URI == uri {
+			return invalidArgument("'%s' is the archive of database '%s'; each history needs a location of its own.", uri, d.Name)
+		}
+	}
+	if a.step.archiving.checked {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(a.ctx, checkWait)
+	defer cancel()
+	if err := a.n.Archives.Check(ctx, uri, owner); err != nil {
+		return invalidArgument("'%s' cannot be used: %v.", optionArchive, err)
+	}
+	a.step.archiving.checked = true
+	return nil
+}
+
+// systemDefinition describes the system database as far as its archive goes.
+func systemDefinition(state *catalog.State) *catalog.Database {
+	return &catalog.Database{ID: local.SystemGroup, Name: local.SystemGroup, Archive: state.SystemArchive}
+}
+
+// alterWithArchives is alterDatabase with the options about archives.
+func (a *administration) alterWithArchives(cmd *ast.AlterDatabase) (outcome, error) {
+	plain := *cmd
+	mine := func(o ast.DatabaseOption) bool { return archiveOption(o.Key) != "" }
+	plain.Options = slices.DeleteFunc(slices.Clone(cmd.Options), mine)
+	options := slices.DeleteFunc(slices.Clone(cmd.Options), func(o ast.DatabaseOption) bool { return !mine(o) })
+	if len(options) > 0 {
+		if err := a.mayArchive("an archive"); err != nil {
+			return outcome{}, err
+		}
+		alone := len(plain.Options) == 0 && cmd.Topology == nil && cmd.Access == "" && cmd.Language == 0
+		if alone && strings.EqualFold(a.name(cmd.Name), local.SystemGroup) {
+			config, err := a.alterArchive(systemDefinition(a.state), archiver.SystemOwner(a.state), options)
+			if err != nil {
+				return outcome{}, err
+			}
+			return a.change(catalog.Command{SystemArchive: &config})
+		}
+		if a.isComposite(cmd.Name) {
+			return outcome{}, invalidArgument("A composite database has no data to archive. Give the options to its constituents.")
+		}
+	}
+	out, err := a.alterDatabase(&plain)
+	d := out.database // which the command points to
+	if err != nil || d == nil || out.everywhere {
+		return out, err
+	}
+	if d.IsStandby() && !d.ReadOnly {
+		return outcome{}, invalidArgument("Database '%s' is a replica database. dbms.promoteReplicaDatabase makes it writable.", d.Name)
+	}
+	before := d.Archive.URI
+	if d.Archive, err = a.alterArchive(d, archiver.OwnerOf(a.state, d), options); err != nil {
+		return outcome{}, err
+	}
+	d.Reseal()
+	out.awaitsArchive = d.Archive.URI != before || cmd.Access == "READ ONLY"
+	return out, nil
+}
+
+func (a *administration) alterArchive(d *catalog.Database, owner archive.Owner, options []ast.DatabaseOption) (catalog.Archive, error) {
+	config, given := d.Archive, map[string]graph.Value{}
+	for _, o := range options {
+		switch name := archiveOption(o.Key); {
+		case name == optionUntil || name == optionReplica:
+			return config, invalidArgument("'%s' can only be given when a database is created.", name)
+		case o.Value != nil:
+			given[name] = literal(o.Value, a.params)
+		case name == optionArchive:
+			config = catalog.Archive{}
+		case name == optionRetention:
+			config.Retention = 0
+		default:
+			config.Recipients = nil
+		}
+	}
+	config, err := withArchiveOptions(config, given)
+	if err == nil && config.URI != d.Archive.URI {
+		err = a.checkLocation(config.URI, d.ID, owner)
+	}
+	return config, err
+}
+
+// archivesNow reports whether a database has an uploader.
+func archivesNow(d *catalog.Database) bool {
+	return d != nil && d.Archive.URI != "" && !d.IsStandby() && !d.Offline
+}
+
+// flushOnce gives the archive of a database time to catch up, before that is closed or its archive is read.
+func (a *administration) flushOnce(d *catalog.Database) {
+	committed, _ := a.n.Catalog.State()
+	if d == nil || a.step.archiving.flushed || !archivesNow(committed.ByID(d.ID)) {
+		return
+	}
+	a.step.archiving.flushed = true
+	ctx, cancel := context.WithTimeout(a.ctx, archiveWait)
+	defer cancel()
+	if _, err := a.n.Archives.Await(ctx, committed.ByID(d.ID), true); err != nil {
+		a.n.Log.Warn("an archive may lack the last commits", "database", d.Name, "error", err)
+	}
+}
+
+// fetchSource has a seed fetched, with what the options say of archives.
+func (a *administration) fetchSource(d *catalog.Database, seed replica.Seed) (err error) {
+	if uri, err := archiveURI("seedURI", graph.String(seed.URI)); err == nil && !seed.Confined {
+		for _, source := range a.state.Databases {
+			if source.Archive.URI == uri {
+				a.flushOnce(source)
+			}
+		}
+	}
+	more := a.step.archiving.seed
+	seed.Until, seed.Standby, seed.Remote = more.Until, more.Standby, more.Remote
+	a.step.archiving.restored, err = a.n.Replicas.FetchSeed(a.ctx, a.state, d, seed)
+	return err
+}
+
+// awaitArchive lets a committed command return only when what follows it is restorable, and when a database that it
+// made read-only has its last commit in the archive. The notes say if that took too long.
+func (c *commander) awaitArchive(ctx context.Context, id string) []status.Notification {
+	state, _ := c.n.Catalog.State()
+	d := state.ByID(id)
+	if draft := c.t.Draft(); draft != nil && len(draft.steps) > 0 || !archivesNow(d) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, archiveWait)
+	defer cancel()
+	if _, err := c.n.Archives.Await(ctx, d, d.ReadOnly); err != nil {
+		return []status.Notification{notice.ArchiveBehind(d.Name, err.Error())}
+	}
+	return nil
+}
+
+// recreateWithArchives is anew with the options about archives. The new database is another history, so it needs
+// another location. Without one it keeps the old, whose refusal raises the alert.
+func (a *administration) recreateWithArchives(name string, options *graph.Map) (d *catalog.Database, err error) {
+	given, others := map[string]graph.Value{}, graph.NewMap(0)
+	for i := range options.Len() {
+		if key, v := options.At(i); archiveOption(key) == key && key != optionReplica {
+			given[key] = v
+		} else {
+			others.Put(key, v)
+		}
+	}
+	var config catalog.Archive
+	if old := a.state.Find(name); old != nil {
+		config = old.Archive
+	}
+	if len(given) > 0 {
+		_, seeded := others.Get("seedURI")
+		until := map[string]graph.Value{}
+		if v, ok := given[optionUntil]; ok {
+			until[optionUntil] = v
+		}
+		if _, _, err = a.readCreateOptions(&ast.CreateDatabase{}, until, seeded); err == nil {
+			config, err = withArchiveOptions(config, given)
+		}
+		if _, moved := given[optionArchive]; moved && err == nil {
+			err = a.checkLocation(config.URI, "", archive.Owner{History: "new"})
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	if d, err = a.anew(name, others); err == nil {
+		d.Archive = config
+		d.Reseal()
+	}
+	return d, err
+}

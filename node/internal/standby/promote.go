@@ -1,0 +1,156 @@
+package standby
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"time"
+
+	"graticule/catalog"
+	"graticule/commit"
+	"graticule/graphstore"
+	"graticule/node/internal/failure"
+	"graticule/node/internal/local"
+	"graticule/node/internal/peer"
+	"graticule/replication/archive"
+	"graticule/replication/consensus"
+)
+
+const (
+	// sealWait is how long a planned promotion waits for the source's seal once it has read all of the archive.
+	sealWait   = 10 * time.Second
+	leaderWait = 15 * time.Second
+	fenceWait  = 15 * time.Second
+)
+
+// Promotion says how a standby is promoted.
+type Promotion struct {
+	// Planned refuses unless the source is sealed and the standby has everything up to the seal.
+	Planned bool `json:"planned"`
+	// Fence asks the source, through its archive, to become read-only.
+	Fence bool `json:"fence"`
+}
+
+// Promoted is where the standby has left its source.
+type Promoted struct {
+	Position
+	// Warnings say what could not be done. An unplanned promotion goes on without the bucket, which may be lost too.
+	Warnings []string `json:"warnings,omitempty"`
+}
+
+// Promote ends the mirroring of a standby. It may be repeated. The caller then changes the catalog.
+func (s *Service) Promote(ctx context.Context, def *catalog.Database, p Promotion) (out Promoted, err error) {
+	payload, _ := json.Marshal(p) // plain data
+	for lost := time.Now(); ; {
+		began := time.Now()
+		err = failure.ErrNoLeader
+		if leader := s.Replicas.ReachedLeader(ctx, def); leader != "" {
+			err = s.Peers.CallAny(ctx, leader, peer.Request{Op: opPromote, Database: def.ID, Payload: payload}, &out)
+		}
+		again := false
+		for _, passing := range []error{
+			failure.ErrNoLeader, failure.ErrNoAnswer, failure.ErrNotAsked, commit.ErrNotLeader, consensus.ErrNotLeader, consensus.ErrOutcomeUnknown,
+		} {
+			again = again || errors.Is(err, passing)
+		}
+		if !again {
+			return out, err
+		}
+		if time.Since(began) > leaderWait { // it has worked for a while
+			lost = time.Now()
+		}
+		if time.Since(lost) > leaderWait || !local.Sleep(ctx, local.DutyInterval) {
+			return out, failure.ErrNoLeader
+		}
+	}
+}
+
+func (s *Service) servePromote(ctx context.Context, req peer.Request) (any, error) {
+	var p Promotion
+	if err := json.Unmarshal(req.Payload, &p); err != nil {
+		return nil, err
+	}
+	found, ok := s.followers.Load(req.Database)
+	if !ok {
+		return nil, commit.ErrNotLeader
+	}
+	f := found.(*follower)
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(f.d.Life, cancel)()
+	release, err := f.takeTurn(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer release()
+	return f.promote(ctx, p)
+}
+
+func (f *follower) promote(ctx context.Context, p Promotion) (out Promoted, _ error) {
+	if !f.d.LeadsHere() {
+		return out, commit.ErrNotLeader
+	}
+	if f.d.Store.Mode().Mirroring {
+		err := f.drain(ctx, p.Planned)
+		if ctx.Err() != nil || !f.d.LeadsHere() {
+			return out, commit.ErrNotLeader
+		}
+		if err != nil && (p.Planned || errors.Is(err, commit.ErrNotLeader)) {
+			return out, err
+		}
+		if err != nil {
+			out.Warnings = append(out.Warnings, "the archive may have later commits, which could not be read: "+err.Error())
+		}
+		term, _ := f.d.Group.LeaderReady()
+		entry := append(envelope(term, 0), graphstore.EncodePromotion(f.d.Store.Mode().Source.Index)...)
+		if _, _, err := f.d.Group.Propose(entry).Wait(ctx); err != nil {
+			return out, err
+		}
+		if f.d.Store.Mode().Mirroring { // entries of an earlier attempt came first
+			return out, commit.ErrNotLeader
+		}
+	}
+	out.Position = positionOf(f.d.Store.Mode().Source)
+	if p.Fence {
+		if err := f.fence(ctx, out.Txn); err != nil {
+			out.Warnings = append(out.Warnings, "the source is not fenced: "+err.Error())
+		}
+	}
+	return out, nil
+}
+
+// drain applies the rest of the archive.
+func (f *follower) drain(ctx context.Context, planned bool) error {
+	var deadline time.Time
+	for {
+		f.nextSurvey = time.Time{}
+		err := f.pull(ctx)
+		if err != nil || !planned || graphstore.Sealed(f.d.Store.Mode().Source.Seal) {
+			return err
+		}
+		if deadline.IsZero() {
+			deadline = time.Now().Add(sealWait)
+		}
+		if time.Now().After(deadline) || !local.Sleep(ctx, local.LookAgain/4) {
+			return fmt.Errorf("as of transaction %d, the last in the archive, the source still takes commits: "+
+				"run ALTER DATABASE … SET ACCESS READ ONLY there first", f.last.Index)
+		}
+	}
+}
+
+func (f *follower) fence(ctx context.Context, txn uint64) error {
+	ctx, cancel := context.WithTimeout(ctx, fenceWait)
+	defer cancel()
+	tree, err := storage.OpenTree(ctx, f.config.PullURI)
+	if err != nil {
+		return err
+	}
+	a, err := archive.OpenAs(ctx, tree, f.config.History)
+	if err != nil {
+		return err
+	}
+	state, _ := f.s.Catalog.State()
+	return a.Fence(ctx, fmt.Sprintf("Database %s of cluster %s was promoted after transaction %d, at %s.",
+		f.d.Def.Name, state.Cluster, txn, archive.FormatTime(time.Now())))
+}
