@@ -5,6 +5,7 @@ package graph
 const (
 	constituentShift = 44
 	storedIDMask     = 1<<constituentShift - 1
+	virtualShift     = 32 // for virtual entities, whose ids must stay above standInBase
 )
 
 // DatabaseOr returns the id of the database of a node or relationship that has left a constituent, and otherwise own.
@@ -45,6 +46,7 @@ func (c Constituent) Export(v Value) Value {
 		}
 		r.ID, r.Database = RelID(c.mark(uint64(r.ID))), c.Database
 		r.Start, r.End = NodeID(c.mark(uint64(r.Start))), NodeID(c.mark(uint64(r.End)))
+		r.VirtualStart, r.VirtualEnd = c.exportEnd(r.VirtualStart), c.exportEnd(r.VirtualEnd)
 		return RelOf(&r)
 	case KindPath:
 		return PathOf(&Path{Nodes: c.ExportAll(nil, v.AsPath().Nodes), Rels: c.ExportAll(nil, v.AsPath().Rels)})
@@ -68,10 +70,21 @@ func (c Constituent) ExportAll(dst, values []Value) []Value {
 }
 
 func (c Constituent) mark(id uint64) uint64 {
-	if int64(id) < 0 { // virtual
-		return id
+	switch signed := int64(id); {
+	case signed <= standInBase:
+		return id - c.Number<<constituentShift
+	case signed < 0: // each server counts its virtual entities from -1
+		return id - c.Number<<virtualShift
 	}
 	return id | c.Number<<constituentShift
+}
+
+// exportEnd is Export for the virtual end of a relationship, which may be nil.
+func (c Constituent) exportEnd(n *Node) *Node {
+	if n == nil {
+		return nil
+	}
+	return c.Export(NodeOf(n)).AsNode()
 }
 
 func holdsEntity(v Value) bool {

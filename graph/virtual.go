@@ -26,7 +26,7 @@ func StandInID(stored NodeID) NodeID { return NodeID(standInBase - int64(stored)
 func ElementID(prefix, database string, id uint64) string {
 	switch signed := int64(id); {
 	case signed <= standInBase:
-		id = uint64(standInBase - signed)
+		id = uint64(standInBase-signed) & storedIDMask
 	case signed < 0:
 		return strconv.FormatInt(signed, 10)
 	default:
