@@ -26,6 +26,11 @@ const (
 	bucketLosesAnswers // it stores what it is sent
 )
 
+// bucketIdentities has the servers' dummy key, and lets putEmpty create the bucket without signing.
+const bucketIdentities = `{"identities": [
+	{"name": "test", "credentials": [{"accessKey": "test", "secretKey": "test"}], "actions": ["Admin"]},
+	{"name": "anonymous", "actions": ["Admin"]}]}`
+
 // bucket is a SeaweedFS server with the bucket "archives", behind a proxy that injects outages.
 type bucket struct {
 	outage  atomic.Int32
@@ -43,7 +48,12 @@ func withBucket(ctx context.Context, o options, test func(*bucket) error) (err e
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		return err
 	}
-	weed := exec.Command(o.weed, "server", "-dir="+dir, "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false",
+	identities := filepath.Join(o.dir, "identities.json")
+	if err := os.WriteFile(identities, []byte(bucketIdentities), 0o600); err != nil {
+		return err
+	}
+	weed := exec.Command(o.weed, "server", "-s3.config="+identities,
+		"-dir="+dir, "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false",
 		"-master.volumeSizeLimitMB=1024", "-volume.max=60", "-s3", "-s3.port.iceberg=0")
 	for i, name := range []string{"s3", "master", "volume", "filer"} {
 		weed.Args = append(weed.Args, fmt.Sprintf("-%s.port=%d", name, o.port+81+i), fmt.Sprintf("-%s.port.grpc=%d", name, o.port+91+i))
@@ -53,7 +63,7 @@ func withBucket(ctx context.Context, o options, test func(*bucket) error) (err e
 		return err
 	}
 	weed.Stdout, weed.Stderr, weed.Dir = out, out, dir
-	weed.Env = []string{"HOME=" + dir} // without keys it takes any
+	weed.Env = []string{"HOME=" + dir}
 	if err := errors.Join(weed.Start(), out.Close()); err != nil {
 		return err
 	}
