@@ -83,6 +83,6 @@ var graphless = []string{
 }
 
 func needsGraph(p *exec.Procedure) bool {
-	return p != nil && !(p.System && p.Mode == "DBMS") && p.Name != "db.info" && p.Name != "db.ping" &&
+	return p != nil && (!p.System || p.Mode != "DBMS") && p.Name != "db.info" && p.Name != "db.ping" &&
 		!slices.ContainsFunc(graphless, func(prefix string) bool { return strings.HasPrefix(p.Name, prefix) })
 }

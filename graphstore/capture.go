@@ -91,7 +91,7 @@ func (s *state) endOfEntry() ChangePosition {
 }
 
 func (c Capture) append(dst []byte) []byte {
-	return c.Last.append(c.Since.append(c.CaptureSetting.Append(dst)))
+	return c.Last.append(c.Since.append(c.Append(dst)))
 }
 
 func (r *reader) capture() Capture {

@@ -53,10 +53,10 @@ func (e *editor) blank(span ast.Span) {
 
 // graphFunction replaces a call of graph.names or graph.propertiesByName by a parameter, and reports whether it did.
 func (e *editor) graphFunction(call *ast.Call) bool {
-	switch name := functionName(call); {
-	case name == "graph.names":
+	switch functionName(call) {
+	case "graph.names":
 		e.edits = append(e.edits, edit{call.Span, "$" + quote(NamesParameter)})
-	case name == "graph.propertiesbyname":
+	case "graph.propertiesbyname":
 		e.edits = append(e.edits,
 			edit{call.Name.Span, "$" + quote(PropertiesParameter) + "[toLower"}, edit{ast.Span{Start: call.End, End: call.End}, "]"})
 	default:
