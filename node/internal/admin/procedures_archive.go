@@ -166,7 +166,7 @@ func (c *commander) restores(ctx context.Context, _ []graph.Value) (rows [][]gra
 		for _, r := range restores {
 			rows = append(rows, []graph.Value{
 				graph.String(r.Database), graph.String(r.URI), graph.String(c.view().ServerName(server)),
-				graph.Int(r.Bytes), graph.Int(r.TotalBytes), graph.Int(int64(r.Txn)), graph.String(r.Progress.String()),
+				graph.Int(r.Bytes), graph.Int(r.TotalBytes), graph.Int(int64(r.Txn)), graph.String(r.String()),
 			})
 		}
 	}
