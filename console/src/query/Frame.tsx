@@ -27,12 +27,14 @@ export interface Run extends Statement {
 
 interface Props {
   run: Run;
+  /** Whether it ran on a composite database. */
+  composite: boolean;
   onEdit: () => void;
   onRerun: () => void;
   onClose: () => void;
 }
 
-export function Frame({ run, onEdit, onRerun, onClose }: Props) {
+export function Frame({ run, composite, onEdit, onRerun, onClose }: Props) {
   const { result, message, error } = run;
   const [trace, setTrace] = useState<Gathered<Span>>();
   useEffect(() => result && prefetchTrace(run.traceId, setTrace), [result]);
@@ -46,7 +48,7 @@ export function Frame({ run, onEdit, onRerun, onClose }: Props) {
         <IconButton icon={RotateCw} label="Run again" onClick={onRerun} />
         <IconButton icon={X} label="Close" onClick={onClose} />
       </header>
-      {result && <Output database={run.database} result={result} />}
+      {result && <Output database={run.database} composite={composite} result={result} />}
       {error && (run.abort.signal.aborted ? <Notice>Cancelled.</Notice> : <Failure error={error} />)}
       {message ? (
         <pre class="message" role="status">
@@ -92,7 +94,7 @@ function changesOf(result: Result): string[] {
   });
 }
 
-function Output({ database, result }: { database: string; result: Result }) {
+function Output({ database, composite, result }: { database: string; composite: boolean; result: Result }) {
   const { fields, values } = result.data;
   const graph = useMemo(() => new GraphModel(values), [values]);
   const plan = result.profiledQueryPlan ?? result.queryPlan;
@@ -140,7 +142,7 @@ function Output({ database, result }: { database: string; result: Result }) {
           </details>
         </Notice>
       ))}
-      {view === "Graph" && <GraphResult database={database} model={graph} />}
+      {view === "Graph" && <GraphResult database={database} composite={composite} model={graph} />}
       {view === "Table" && <TableResult fields={fields} rows={values} />}
       {view === "Plan" && plan && <PlanResult plan={plan} />}
     </>

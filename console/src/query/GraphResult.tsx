@@ -16,7 +16,24 @@ const NEIGHBOURS = `MATCH (n)-[r]-(m) WHERE elementId(n) = $id AND NOT elementId
 const CONNECTIONS = `UNWIND $ids AS id MATCH (n) WHERE elementId(n) = id WITH collect(n) AS nodes
   UNWIND nodes AS n MATCH (n)-[r]->(m) WHERE m IN nodes RETURN r LIMIT ${LINK_LIMIT + 1}`;
 
-export function GraphResult({ database, model }: { database: string; model: GraphModel }) {
+/** Groups element ids by the database that they name. */
+function byDatabase(ids: string[]): string[][] {
+  const groups = new Map<string | undefined, string[]>();
+  for (const id of ids) {
+    const database = id.split(":")[1];
+    if (!groups.get(database)?.push(id)) groups.set(database, [id]);
+  }
+  return [...groups.values()];
+}
+
+interface Props {
+  database: string;
+  composite: boolean;
+  model: GraphModel;
+}
+
+export function GraphResult({ database, composite, model }: Props) {
+  const use = composite ? "USE graph.byElementId($id) " : "";
   const element = useRef<HTMLDivElement>(null);
   const canvas = useRef<GraphCanvas>(null);
   const [selected, setSelected] = useState<Vertex | Link>();
@@ -25,7 +42,7 @@ export function GraphResult({ database, model }: { database: string; model: Grap
 
   function expand(node: Vertex) {
     const known = [...model.links.values()].filter((l) => l.source === node || l.target === node).map((l) => l.id);
-    readValues(database, NEIGHBOURS, { id: node.id, known }).then(
+    readValues(database, use + NEIGHBOURS, { id: node.id, known }).then(
       (rows) => {
         model.add(rows, node);
         if (rows.length) canvas.current?.update();
@@ -39,7 +56,10 @@ export function GraphResult({ database, model }: { database: string; model: Grap
   // A result of nodes alone is drawn with the relationships between them.
   const connecting = usePoll(async () => {
     if (model.links.size) return;
-    model.add(await readValues(database, CONNECTIONS, { ids: [...model.nodes.keys()] }));
+    const all = [...model.nodes.keys()];
+    for (const ids of composite ? byDatabase(all) : [all]) {
+      model.add(await readValues(database, use + CONNECTIONS, { ids, id: ids[0] ?? "" }));
+    }
     if (model.links.size) canvas.current?.update();
   }, 0);
 

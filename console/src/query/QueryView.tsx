@@ -188,6 +188,7 @@ export function QueryView({ session, onSystemUpdate }: { session: Session; onSys
           <Frame
             key={run.traceId}
             run={run}
+            composite={Object.hasOwn(session.composites, run.database)}
             onEdit={() => setScript(run.text)}
             onRerun={() => void runScript(run.text, run.database)}
             onClose={() => close(run)}
