@@ -165,16 +165,28 @@ func (m *member) startUploader(ctx context.Context) {
 	m.uploader, m.stop = u, func() { cancel(); running.Wait() }
 }
 
-// begun reports whether any replica that answers has seen the archive written.
+// begunPatience is how long begun waits for a replica that does not answer. A server that has just started does not
+// know the address of any other yet.
+const begunPatience = 10 * time.Second
+
+// begun reports whether any replica has seen the archive written. It also does so once ctx has ended.
 func (m *member) begun(ctx context.Context) bool {
 	def := m.d.Placement()
 	for _, id := range def.Holders() {
-		var all map[string]Status
-		call, cancel := context.WithTimeout(ctx, takeOverAfter/2)
-		err := m.s.Peers.CallAny(call, id, peer.Request{Op: opStatus}, &all)
-		cancel()
-		if st := all[def.ID]; err == nil && st.URI == m.config.URI && st.Started {
-			return true
+		for {
+			var all map[string]Status
+			call, cancel := context.WithTimeout(ctx, takeOverAfter/2)
+			err := m.s.Peers.CallAny(call, id, peer.Request{Op: opStatus}, &all)
+			cancel()
+			if st := all[def.ID]; err == nil && st.URI == m.config.URI && st.Started {
+				return true
+			}
+			if err == nil || time.Since(m.joined) > begunPatience {
+				break
+			}
+			if !local.Sleep(ctx, local.DutyInterval) {
+				return true
+			}
 		}
 	}
 	return false
