@@ -70,3 +70,23 @@ func TestARecreateKeepsWhatWasCommittedAfterItsHoldEnded(t *testing.T) {
 		t.Errorf("the new database has %v nodes, and 3 were acknowledged", got)
 	}
 }
+
+func TestAWriteAfterAReplacementGoesToTheNewDatabase(t *testing.T) {
+	t.Parallel()
+	var far string // it follows system from a distance, so its catalog is behind when the command has committed
+	c := startClusterWith(t, func(i int, cfg *node.Config) {
+		if cfg.ModeConstraint = "NONE"; i == 0 {
+			far, cfg.SystemSecondary = cfg.Cluster.Listen, true
+		} else {
+			cfg.Emulate = []node.PeerDelay{{Addr: far, RTT: 300 * time.Millisecond}}
+		}
+	}, "ap", "eu", "us", "eu")
+	o, d := operator{c, c.driver("bolt", c.members[1])}, c.driver("bolt", c.members[0])
+	o.do("CREATE DATABASE orders TOPOLOGY 1 PRIMARY OPTIONS {allowedRegions: ['ap']} WAIT")
+	o.add("orders", 1)
+	o.do("CREATE OR REPLACE DATABASE orders TOPOLOGY 1 PRIMARY OPTIONS {allowedRegions: ['ap']}")
+	eventually(t, time.Minute, "a write is acknowledged", func() bool { return o.write(d) })
+	if got := o.add("orders", 1); got != int64(2) {
+		t.Errorf("the new database has %v nodes, and 2 were acknowledged", got)
+	}
+}

@@ -197,6 +197,7 @@ func (d *Draft) propose(ctx context.Context, n *Service, t Caller) error {
 	at := n.Catalog.Applied()
 	at.Index = max(at.Index, index)
 	t.SetSystemPosition(at)
+	d.announceReplaced(ctx, n, index)
 	return d.spread(ctx, n, index)
 }
 
