@@ -8,11 +8,6 @@ x-server: &server
   restart: unless-stopped
   stop_grace_period: 30s
 
-# The default database is placed at bootstrap, on the servers that are there, so the primaries start last.
-x-primary: &primary
-  <<: *server
-  depends_on: [eu-west-2, us-east-2, ap-south-2]
-
 x-cluster: &cluster
   NEO4J_AUTH: neo4j/${GRATICULE_PASSWORD:-password123}
   NEO4J_server_cluster_secret: ${GRATICULE_SECRET:-for-local-experiments-only}
@@ -27,7 +22,7 @@ x-cluster: &cluster
 
 services:
   eu-west-1:
-    <<: *primary
+    <<: *server
     container_name: eu-west-1
     hostname: eu-west-1
     ports: ["127.0.0.1:7687:7687", "127.0.0.1:7474:7474"]
@@ -57,7 +52,7 @@ services:
       NEO4J_server_http_advertised__address: localhost:7475
 
   us-east-1:
-    <<: *primary
+    <<: *server
     container_name: us-east-1
     hostname: us-east-1
     ports: ["127.0.0.1:7689:7687", "127.0.0.1:7476:7474"]
@@ -87,7 +82,7 @@ services:
       NEO4J_server_http_advertised__address: localhost:7477
 
   ap-south-1:
-    <<: *primary
+    <<: *server
     container_name: ap-south-1
     hostname: ap-south-1
     ports: ["127.0.0.1:7691:7687", "127.0.0.1:7478:7474"]
