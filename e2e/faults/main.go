@@ -20,7 +20,7 @@ type options struct {
 	only                              string
 	seed                              uint64
 	faults, transactions, leaderReads int64
-	wan                               bool
+	wan, consume                      bool
 	weed                              string
 	restores                          int
 
@@ -47,6 +47,7 @@ func main() {
 	flag.DurationVar(&o.duration, "duration", 0, "history: go on with faults for this long at least")
 	flag.IntVar(&o.steps, "steps", 4, "operator: actions in the sequence; 0 means each kind once")
 	flag.StringVar(&o.only, "only", "", "operator: comma-separated kinds of action to choose from")
+	flag.BoolVar(&o.consume, "consumer", true, "operator: keep a second store in step by change data capture")
 	flag.StringVar(&o.weed, "weed", "", "archive, standby: the program of SeaweedFS")
 	flag.IntVar(&o.restores, "restores", 50, "archive: restores to random transactions")
 	timeout := flag.Duration("timeout", time.Hour, "for all scenarios together")

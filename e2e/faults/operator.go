@@ -75,6 +75,7 @@ func operate(ctx context.Context, o options, archive *archived) error {
 		if err := errors.Join(op.keepArchived(ctx), op.startLoad(w)); err != nil {
 			return err
 		}
+		consumer := op.startConsumer(w)
 		if archive != nil {
 			op.watchStates(w)
 		}
@@ -94,7 +95,7 @@ func operate(ctx context.Context, o options, archive *archived) error {
 		return errors.Join(
 			compareHashes(ctx, c.routed, "neo4j", usualPrimaries+usualSecondaries),
 			compareHashes(ctx, c.routed, "system", operatorServers),
-			op.load.judge(ctx), op.judgeArchives(ctx))
+			op.load.judge(ctx), consumer.judge(ctx), op.judgeArchives(ctx))
 	})
 }
 
