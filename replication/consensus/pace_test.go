@@ -3,6 +3,7 @@ package consensus
 import (
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -58,4 +59,21 @@ func TestADiskThatIsSlowForLongIsNoticed(t *testing.T) {
 	if vote(0); l.Slow() {
 		t.Error("the disk is still slow after a quick write")
 	}
+}
+func TestAnIdleDiskDoesNotStaySlow(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var p pace
+		for range slowWrites {
+			p.wrote(slowWrite)
+		}
+		if time.Sleep(slowFor); !p.isSlow() {
+			t.Fatal("the disk counts as healthy while its next write may still be under way")
+		}
+		if time.Sleep(2 * slowWrite); p.isSlow() {
+			t.Fatal("the disk is still slow, long after its last write")
+		}
+		if p.wrote(slowWrite); !p.isSlow() {
+			t.Fatal("one more slow write does not make it slow again")
+		}
+	})
 }
