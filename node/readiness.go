@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"graticule/internal/resolve"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
 	"graticule/node/internal/readiness"
@@ -69,7 +70,7 @@ func (n *Node) awaitOwnName(ctx context.Context) error {
 	host, _, _ := net.SplitHostPort(n.cfg.Cluster.Advertised) // validated
 	var warned time.Time
 	for {
-		_, err := net.DefaultResolver.LookupHost(ctx, host)
+		_, err := resolve.UDP(ctx, n.cfg.Cluster.Advertised)
 		if err == nil {
 			return nil
 		}

@@ -15,6 +15,8 @@ import (
 	"github.com/hashicorp/serf/coordinate"
 	"github.com/hashicorp/serf/serf"
 	"golang.org/x/sync/errgroup"
+
+	"graticule/internal/resolve"
 )
 
 // ErrConflict means that gossip shut this server out: another one uses its id.
@@ -71,13 +73,15 @@ func New(cfg Config) (*Directory, error) {
 // ownAddress resolves this server's advertised address. A name that stands for several
 // gives the one that this machine has.
 func ownAddress(advertised string) (*net.UDPAddr, error) {
-	first, err := net.ResolveUDPAddr("udp", advertised)
+	all, err := resolve.UDP(context.Background(), advertised)
 	if err != nil {
 		return nil, err
 	}
-	host, _, _ := net.SplitHostPort(advertised)
-	all, _ := net.LookupIP(host)
-	return &net.UDPAddr{IP: ownOf(first.IP, all), Port: first.Port, Zone: first.Zone}, nil
+	var ips []net.IP
+	for _, a := range all {
+		ips = append(ips, a.IP)
+	}
+	return &net.UDPAddr{IP: ownOf(ips[0], ips), Port: all[0].Port, Zone: all[0].Zone}, nil
 }
 
 // ownOf gives the first of several addresses that this machine has, otherwise first.

@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"graticule/transport"
 	"graticule/transport/transporttest"
 )
 
@@ -323,4 +324,21 @@ func TestOfSeveralAddressesAServerTellsItsOwn(t *testing.T) {
 			t.Errorf("%v gives %v", c.all, got)
 		}
 	}
+}
+
+func TestDeadSeedsDelayNoJoin(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, 1)
+		defer w.stopAll()
+		w.start(1)
+		for i := 10; i < 20; i++ {
+			w.seeds = append(w.seeds, addr(i))
+			silent := w.net.Join(id(i), addr(i))
+			silent.Handle(transport.Gossip, func(ctx context.Context, _ []byte, _ transport.Conn) { <-ctx.Done() })
+			defer silent.Close()
+		}
+		time.Sleep(time.Second)
+		w.start(2)
+		w.await(time.Second, "joined", alive(2))
+	})
 }

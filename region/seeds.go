@@ -2,13 +2,17 @@ package region
 
 import (
 	"context"
+	"errors"
 	"math/rand/v2"
 	"net"
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/hashicorp/serf/serf"
+
+	"graticule/internal/resolve"
 )
 
 const (
@@ -34,7 +38,7 @@ func (d *Directory) seek(ctx context.Context, seed string) error {
 	pause := seekFirst
 	for ctx.Err() == nil {
 		t := d.Topology()
-		if d.met(t, seed) {
+		if d.met(ctx, t, seed) {
 			pause = seekFirst
 			look, stop := context.WithTimeout(ctx, seekMost) // a name may stand for more addresses by then
 			select {
@@ -47,7 +51,7 @@ func (d *Directory) seek(ctx context.Context, seed string) error {
 		err := d.join(ctx, seed)
 		if err == nil {
 			pause = seekFirst
-			if d.met(d.Topology(), seed) {
+			if d.met(ctx, d.Topology(), seed) {
 				continue
 			}
 		} else if ctx.Err() == nil {
@@ -61,21 +65,45 @@ func (d *Directory) seek(ctx context.Context, seed string) error {
 	return nil
 }
 
-// join exchanges the members with the server at a seed's address.
+// join exchanges the members with the servers at a seed's addresses. Serf joins one address at a time, so it is given
+// only those that have answered: a lookup or a dead seed must not hold up the others.
 func (d *Directory) join(ctx context.Context, seed string) error {
+	all, err := resolve.UDP(ctx, seed)
+	if err != nil {
+		return err
+	}
+	errs := make([]error, len(all))
+	var wg sync.WaitGroup
+	for i, a := range all {
+		wg.Go(func() { errs[i] = d.joinAt(ctx, a.String()) })
+	}
+	wg.Wait()
+	if slices.Contains(errs, nil) {
+		return nil
+	}
+	return errors.Join(errs...)
+}
+
+func (d *Directory) joinAt(ctx context.Context, address string) error {
+	if d.serf.State() != serf.SerfAlive {
+		return errors.New("this server is leaving")
+	}
+	if _, err := d.serf.Memberlist().Join([]string{address}); err != nil {
+		return err
+	}
 	select {
 	case d.joining <- struct{}{}:
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	}
 	defer func() { <-d.joining }()
-	_, err := d.serf.Join([]string{seed}, true)
+	_, err := d.serf.Join([]string{address}, true)
 	return err
 }
 
 // met tells whether the server at a seed's address is known and alive; all of them,
 // where the seed is a name that stands for several.
-func (d *Directory) met(t *Topology, seed string) bool {
+func (d *Directory) met(ctx context.Context, t *Topology, seed string) bool {
 	alive := map[string]bool{}
 	for _, m := range t.Alive() {
 		alive[m.Cluster] = true
@@ -88,12 +116,8 @@ func (d *Directory) met(t *Topology, seed string) bool {
 			alive[net.JoinHostPort(m.Addr.String(), strconv.Itoa(int(m.Port)))] = true
 		}
 	}
-	host, port, err := net.SplitHostPort(seed)
-	if err != nil {
-		return false
-	}
-	all, err := net.LookupHost(host)
-	return err == nil && !slices.ContainsFunc(all, func(ip string) bool { return !alive[net.JoinHostPort(ip, port)] })
+	all, err := resolve.UDP(ctx, seed)
+	return err == nil && !slices.ContainsFunc(all, func(a *net.UDPAddr) bool { return !alive[a.String()] })
 }
 
 func wait(ctx context.Context, d time.Duration) bool {

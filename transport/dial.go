@@ -6,11 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/quic-go/quic-go"
+
+	"graticule/internal/resolve"
 )
 
 // attempt is one dialling that all who want the same server wait for.
@@ -179,20 +182,12 @@ func (e *Endpoint) reach(ctx context.Context, all []*net.UDPAddr, identity *tls.
 
 // addresses gives all that a host and port stand for.
 func (e *Endpoint) addresses(ctx context.Context, addr string) ([]*net.UDPAddr, error) {
-	first, err := net.ResolveUDPAddr(e.resolve, addr)
-	if err != nil {
-		return nil, err
+	all, err := resolve.UDP(ctx, addr)
+	if err != nil || e.resolve != "udp4" {
+		return all, err
 	}
-	all := []*net.UDPAddr{first}
-	host, _, _ := net.SplitHostPort(addr)
-	if net.ParseIP(host) != nil {
-		return all, nil
-	}
-	others, _ := net.DefaultResolver.LookupIPAddr(ctx, host) // the first is there without them
-	for _, ip := range others {
-		if !ip.IP.Equal(first.IP) && (e.resolve != "udp4" || ip.IP.To4() != nil) {
-			all = append(all, &net.UDPAddr{IP: ip.IP, Port: first.Port, Zone: ip.Zone})
-		}
+	if all = slices.DeleteFunc(all, func(a *net.UDPAddr) bool { return a.IP != nil && a.IP.To4() == nil }); len(all) == 0 {
+		return nil, errors.New("it has no IPv4 address, and this server listens on one")
 	}
 	return all, nil
 }
