@@ -180,7 +180,7 @@ func (p *planner) step(d *Database) *Repair {
 	calm := !slices.ContainsFunc(d.Voters, p.down) && len(slices.DeleteFunc(slices.Clone(group.Loading), p.down)) == 0
 	steps := []func(*Database) *Repair{p.refill}
 	if calm {
-		steps = []func(*Database) *Repair{p.retire, p.meetGoal, p.moveHome, p.refill, p.vacate}
+		steps = []func(*Database) *Repair{p.grow, p.retire, p.meetGoal, p.moveHome, p.refill, p.vacate}
 	}
 	for _, step := range steps {
 		if r := step(d); r != nil {
@@ -249,7 +249,19 @@ func (p *planner) mustLeave(d *Database, id string) string {
 	return ""
 }
 
-// refill adds a secondary in place of one that was promoted.
+// grow adds a primary whose server was not there yet when the database was placed.
+func (p *planner) grow(d *Database) *Repair {
+	if len(d.Voters) >= d.Primaries {
+		return nil
+	}
+	to := p.target(d, primary, "", nil)
+	if to == nil {
+		return nil
+	}
+	return p.move(d, primary, "", to, fmt.Sprintf("%d of %d primaries are placed", len(d.Voters), d.Primaries))
+}
+
+// refill adds a secondary in place of one that was promoted, or whose server was late.
 func (p *planner) refill(d *Database) *Repair {
 	if len(d.Readers) >= d.Secondaries {
 		return nil

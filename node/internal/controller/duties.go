@@ -80,8 +80,7 @@ func (n *Controller) emptied(ctx context.Context, s *catalog.State, srv *catalog
 // Run does the duties of the system database's leader: found the cluster, make
 // the first user and the default database.
 func (n *Controller) Run(ctx context.Context) {
-	began := time.Now()
-	var tended time.Time
+	var awaited, tended time.Time
 	for local.Sleep(ctx, local.DutyInterval) {
 		g := n.System.Group()
 		if g == nil {
@@ -107,7 +106,10 @@ func (n *Controller) Run(ctx context.Context) {
 		case len(s.Users) == 0:
 			err = n.System.Change(ctx, catalog.Command{CreateUser: &catalog.User{Name: n.Config.User, ID: local.NewUUID(), Hash: catalog.HashPassword(n.Config.Password), ChangeRequired: n.Config.Password == "neo4j", Roles: []string{privilege.Admin}}})
 		case len(s.Databases) == 0:
-			err = n.createDefault(ctx, s, time.Since(began) > local.DefaultPatience)
+			if awaited.IsZero() { // not from the start: no server can register before the cluster is founded
+				awaited = time.Now()
+			}
+			err = n.createDefault(ctx, s, time.Since(awaited) > local.DefaultPatience)
 		case time.Since(tended) >= local.LookAgain:
 			err = errors.Join(n.heal(ctx), n.reconcileSystemVoters(ctx, s), n.finishDeallocating(ctx))
 			tended = time.Now()
@@ -118,11 +120,16 @@ func (n *Controller) Run(ctx context.Context) {
 	}
 }
 
+// createDefault places the default database; with anyway, on the servers that there are. It keeps the requested
+// topology if self-healing will complete it.
 func (n *Controller) createDefault(ctx context.Context, s *catalog.State, anyway bool) error {
 	p, r := n.Config.DefaultPrimaries, n.Config.DefaultSecondaries
 	for {
 		d, err := n.System.NewDatabase(s, n.Config.DefaultDatabase, p, r, catalog.Policy{})
 		if err == nil {
+			if n.gracePeriod(s) > 0 {
+				d.Primaries, d.Secondaries = n.Config.DefaultPrimaries, n.Config.DefaultSecondaries
+			}
 			return n.System.Change(ctx, catalog.Command{CreateDatabase: d})
 		}
 		if !anyway {

@@ -34,5 +34,5 @@ func Sleep(ctx context.Context, d time.Duration) bool {
 const DutyInterval = 100 * time.Millisecond
 
 // DefaultPatience is how long the default database waits for all the servers of
-// its topology; then it takes what is there.
+// its topology; then it takes what is there, and self-healing adds the rest.
 const DefaultPatience = 8 * time.Second
