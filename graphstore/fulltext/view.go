@@ -1,37 +1,67 @@
 package fulltext
 
-import "graticule/graphstore/internal/paged"
+import (
+	"slices"
+
+	"graticule/graphstore/internal/paged"
+)
 
 // View is the part of an index that a user may see. A search in it finds and scores as in an index of only that part.
 type View struct {
-	Visible func(field int, id uint64) bool
-	// Statistics take a pass over all entities. If nil, Within sets them, for reuse while the view stays the same.
-	Statistics *Statistics
+	Visible    func(field int, id uint64) bool
+	Statistics *Statistics // of that part; if nil, Within takes a pass over all entities
 }
 
-// Statistics are the totals of a view that scores depend on.
+// Statistics are the totals of a view that scores depend on. They never change.
 type Statistics struct{ fields []fieldStats }
 
 // Within returns the index as the view shows it. The result is only for searching.
 func (x *Index) Within(v *View) *Index {
-	part := *x
-	part.visible = v.Visible
-	if v.Statistics == nil {
-		fields := make([]fieldStats, len(x.fields))
-		for c := x.docs.Seek(""); c.Next(); {
-			part.eachField(c.Uint64(0), c.Value(), func(field int, length int64) {
-				fields[field].docs += min(length, 1)
-				fields[field].terms += length
-			})
-		}
-		v.Statistics = &Statistics{fields}
+	statistics := v.Statistics
+	if statistics == nil {
+		statistics = x.StatisticsOfAll(v.Visible)
 	}
-	part.stats = v.Statistics.fields
+	part := *x
+	part.visible, part.stats = v.Visible, statistics.fields
 	return &part
 }
 
+// StatisticsOfAll returns the statistics of all visible fields.
+func (x *Index) StatisticsOfAll(visible func(field int, id uint64) bool) *Statistics {
+	s := &Statistics{make([]fieldStats, len(x.fields))}
+	for c := x.docs.Seek(""); c.Next(); {
+		eachField(c.Uint64(0), c.Value(), visible, s.add)
+	}
+	return s
+}
+
+// StatisticsOf returns the statistics of the visible fields of some entities, which need not be in the index.
+func (x *Index) StatisticsOf(ids []uint64, visible func(field int, id uint64) bool) *Statistics {
+	s := &Statistics{make([]fieldStats, len(x.fields))}
+	for _, id := range ids {
+		doc, _ := x.docs.Get(paged.IDKey(id))
+		eachField(id, doc, visible, s.add)
+	}
+	return s
+}
+
+func (s *Statistics) add(field int, length int64) {
+	s.fields[field].docs += min(length, 1)
+	s.fields[field].terms += length
+}
+
+// Replace returns the statistics with another part in the place of one that they include.
+func (s *Statistics) Replace(gone, come *Statistics) *Statistics {
+	next := &Statistics{slices.Clone(s.fields)}
+	for i := range next.fields {
+		next.fields[i].docs += come.fields[i].docs - gone.fields[i].docs
+		next.fields[i].terms += come.fields[i].terms - gone.fields[i].terms
+	}
+	return next
+}
+
 // eachField calls f for the visible fields in an entity's value in docs.
-func (x *Index) eachField(id uint64, doc string, f func(field int, length int64)) {
+func eachField(id uint64, doc string, visible func(field int, id uint64) bool, f func(field int, length int64)) {
 	number := func() int {
 		n, at := paged.Uvarint(doc, 0)
 		doc = doc[at:]
@@ -39,7 +69,7 @@ func (x *Index) eachField(id uint64, doc string, f func(field int, length int64)
 	}
 	for doc != "" {
 		field, length := number(), number()
-		if x.visible(field, id) {
+		if visible(field, id) {
 			f(field, int64(length))
 		}
 		for range number() {
@@ -52,7 +82,7 @@ func (x *Index) eachField(id uint64, doc string, f func(field int, length int64)
 // shows reports whether any field of an entity is visible.
 func (x *Index) shows(id uint64, doc string) bool {
 	shown := false
-	x.eachField(id, doc, func(int, int64) { shown = true })
+	eachField(id, doc, x.visible, func(int, int64) { shown = true })
 	return shown
 }
 

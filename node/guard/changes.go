@@ -43,7 +43,7 @@ func (c *changes) keep(p property, v graph.Value) {
 // admitOwnNodes marks the nodes that the transaction has created, and the deleted ones, which have no labels or values
 // left to decide by while their relationships may yet be deleted.
 func (r *reader) admitOwnNodes(ids []graph.NodeID, seen []bool) {
-	if r.snapshot != nil || r.WriteCount() == 0 {
+	if !r.mayWrite() || r.WriteCount() == 0 {
 		return
 	}
 	for i, id := range ids {
@@ -89,7 +89,10 @@ func (r *reader) RemoveLabel(id graph.NodeID, label graph.LabelID) (bool, error)
 
 // relabelled forgets the verdicts that rest on a node's label: its own, and those on relationships with their ends.
 func (r *reader) relabelled(id graph.NodeID, label graph.LabelID) {
-	if r.memo == nil || r.snapshot != nil || !r.labels[r.LabelName(label)] {
+	if r.borrowed {
+		r.giveBack()
+	}
+	if r.memo == nil || !r.mayWrite() || !r.labels[r.LabelName(label)] {
 		return
 	}
 	for i := range r.memo.tables {

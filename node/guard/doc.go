@@ -9,8 +9,10 @@
 //
 // The privileges are compiled into decisions (policy.go), which a reader asks of a batch of elements at a time
 // (reader.go). Verdicts are kept in a memo that a user's read-only transactions on one snapshot share (memo.go).
+// It and the totals, such as counts, stay on the user's shelf (shelf.go), and follow commits by a look at the elements
+// that differ between two snapshots (diff.go).
 //
 // Every method of exec.Graph is either answered here or named in the test as one
-// that tells nothing about elements. No goroutines; a Graph belongs to one
+// that tells nothing about elements. A timer sweeps each shelf; a Graph belongs to one
 // goroutine at a time, as the one below does.
 package guard

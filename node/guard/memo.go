@@ -2,37 +2,21 @@ package guard
 
 import (
 	"math"
-	"sync"
+	"math/bits"
 	"sync/atomic"
-	"weak"
 )
 
-// memo holds what was decided about the elements of one state of the graph. Read-only transactions of a user on the
-// same snapshot share one; a statement that may write has its own.
+// memo holds what was decided about the elements of one state of the graph. Transactions of a user on the
+// same snapshot share one; a statement that has written has its own.
 type memo struct {
-	snapshot any // nil if it is not shared
-	tables   []atomic.Pointer[table]
-	totals   sync.Map // counts and statistics over all that is seen; only if it is shared
+	tables []tablePointer
+	size   *memoSize
 }
 
-// memoOf returns the memo of a snapshot. Without create it returns nil rather than make one.
-func (p *policy) memoOf(snapshot any, create bool) *memo {
-	if snapshot != nil {
-		p.mu.Lock()
-		defer p.mu.Unlock()
-		if m := p.latest.Value(); m != nil && m.snapshot == snapshot {
-			return m
-		}
-	}
-	if !create {
-		return nil
-	}
-	m := &memo{snapshot: snapshot, tables: make([]atomic.Pointer[table], p.tables)}
-	if snapshot != nil {
-		p.latest = weak.Make(m)
-	}
-	return m
-}
+type tablePointer = atomic.Pointer[table]
+
+// memoSize is common to a memo and those that it is carried over to, as they share pages. Races make it approximate.
+type memoSize struct{ verdicts, blocks atomic.Int64 }
 
 // verdict is two bits of a table.
 type verdict uint32
@@ -49,18 +33,22 @@ const (
 type (
 	table     [fanout]atomic.Pointer[directory]
 	directory [fanout]atomic.Pointer[page]
-	page      [pageIDs / wordIDs]atomic.Uint32
+	page      [pageIDs / wordIDs]uint32 // accessed atomically
 )
 
 const (
 	fanout  = 512
 	pageIDs = 1 << 14
 	wordIDs = 16
+	idsMax  = fanout * fanout * pageIDs
+
+	blockSize = 4 << 10 // bytes of a table, a directory or a page
 )
 
-func loadOrMake[T any](p *atomic.Pointer[T]) *T {
-	if p.Load() == nil {
-		p.CompareAndSwap(nil, new(T))
+// loadOrMake counts what it makes in made.
+func loadOrMake[T any](p *atomic.Pointer[T], made *int64) *T {
+	if p.Load() == nil && p.CompareAndSwap(nil, new(T)) {
+		*made++
 	}
 	return p.Load()
 }
@@ -69,7 +57,7 @@ func loadOrMake[T any](p *atomic.Pointer[T]) *T {
 var emptyPage page
 
 func (t *table) pageOf(id uint64) *page {
-	if t != nil && id < fanout*fanout*pageIDs {
+	if t != nil && id < idsMax {
 		if d := t[id/(fanout*pageIDs)].Load(); d != nil {
 			if p := d[id/pageIDs%fanout].Load(); p != nil {
 				return p
@@ -82,15 +70,68 @@ func (t *table) pageOf(id uint64) *page {
 func shift(id uint64) uint64 { return id % wordIDs * 2 }
 
 func (p *page) get(id uint64) verdict {
-	return verdict(p[id%pageIDs/wordIDs].Load()>>shift(id)) & verdictMask
+	return verdict(atomic.LoadUint32(&p[id%pageIDs/wordIDs])>>shift(id)) & verdictMask
 }
 
 func (t *table) get(id uint64) verdict { return t.pageOf(id).get(id) }
 
 func (t *table) forget(id uint64) {
 	if p := t.pageOf(id); p != &emptyPage {
-		p[id%pageIDs/wordIDs].And(^(verdictMask << shift(id)))
+		atomic.AndUint32(&p[id%pageIDs/wordIDs], ^(verdictMask << shift(id)))
 	}
+}
+
+// without returns a table for a state in which the ascending ids have changed. It shares the pages that have none of
+// them with t, because whatever either writes there is true of both.
+func without[ID ~uint64](t *table, ids []ID, size *memoSize) *table {
+	if len(ids) == 0 {
+		return t
+	}
+	next := (*table)(copyPointers((*[fanout]atomic.Pointer[directory])(t)))
+	var d *directory
+	var forgotten int64
+	for i, id := range ids {
+		top, number := uint64(id)/(fanout*pageIDs), uint64(id)/pageIDs
+		if uint64(id) >= idsMax || next[top].Load() == nil {
+			continue
+		}
+		if i == 0 || uint64(ids[i-1])/(fanout*pageIDs) != top {
+			d = (*directory)(copyPointers((*[fanout]atomic.Pointer[page])(next[top].Load())))
+			next[top].Store(d)
+		}
+		p := d[number%fanout].Load()
+		if p == nil {
+			continue
+		}
+		if i == 0 || uint64(ids[i-1])/pageIDs != number {
+			p = p.clone()
+			d[number%fanout].Store(p)
+		}
+		if p.get(uint64(id)) != undecided {
+			p[uint64(id)%pageIDs/wordIDs] &^= verdictMask << shift(uint64(id))
+			forgotten++
+		}
+	}
+	size.verdicts.Add(-forgotten)
+	return next
+}
+
+func copyPointers[T any](from *[fanout]atomic.Pointer[T]) *[fanout]atomic.Pointer[T] {
+	to := new([fanout]atomic.Pointer[T])
+	for i := range from {
+		if p := from[i].Load(); p != nil {
+			to[i].Store(p)
+		}
+	}
+	return to
+}
+
+func (p *page) clone() *page {
+	c := new(page)
+	for i := range p {
+		c[i] = atomic.LoadUint32(&p[i])
+	}
+	return c
 }
 
 // knownVisible reports whether all ids have the verdict visible.
@@ -107,22 +148,61 @@ func knownVisible[ID ~uint64](t *table, ids []ID) bool {
 	return true
 }
 
+// keepVisible moves the visible ids to the front, up to the first without a verdict. It returns how many they are, and
+// the place of that one.
+func keepVisible[ID ~uint64](t *table, ids []ID) (kept, known int) {
+	number, p := uint64(math.MaxUint64), &emptyPage
+	for i, id := range ids {
+		if uint64(id)/pageIDs != number {
+			number, p = uint64(id)/pageIDs, t.pageOf(uint64(id))
+		}
+		v := p.get(uint64(id))
+		if v == undecided {
+			return kept, i
+		}
+		ids[kept] = id
+		kept += int(v - hidden)
+	}
+	return kept, len(ids)
+}
+
+// countVisible counts the ids with the verdict visible, unless one of them has none.
+func countVisible[ID ~uint64](t *table, ids []ID) (n int64, known bool) {
+	for _, id := range ids {
+		v := t.get(uint64(id))
+		if v == undecided {
+			return 0, false
+		}
+		n += int64(v - hidden)
+	}
+	return n, true
+}
+
 // record stores verdicts, with one write for each run of ids that share a word.
-func record[ID ~uint64](t *table, ids []ID, seen []bool) {
-	for i := 0; t != nil && i < len(ids); {
-		first, bits := uint64(ids[i]), uint32(0)
+func record[ID ~uint64](r *reader, t *table, ids []ID, seen []bool) {
+	if t == nil {
+		return
+	}
+	var verdicts, blocks int64
+	for i := 0; i < len(ids); {
+		first, word := uint64(ids[i]), uint32(0)
 		for ; i < len(ids) && uint64(ids[i])/wordIDs == first/wordIDs; i++ {
 			v := hidden
 			if seen[i] {
 				v = visible
 			}
-			bits |= uint32(v) << shift(uint64(ids[i]))
+			word |= uint32(v) << shift(uint64(ids[i]))
 		}
-		if first < fanout*fanout*pageIDs {
-			d := loadOrMake(&t[first/(fanout*pageIDs)])
-			loadOrMake(&d[first/pageIDs%fanout])[first%pageIDs/wordIDs].Or(bits)
+		if first < idsMax {
+			d := loadOrMake(&t[first/(fanout*pageIDs)], &blocks)
+			p := loadOrMake(&d[first/pageIDs%fanout], &blocks)
+			at := &p[first%pageIDs/wordIDs]
+			verdicts += int64(bits.OnesCount32(word &^ atomic.LoadUint32(at)))
+			atomic.OrUint32(at, word)
 		}
 	}
+	r.memo.size.verdicts.Add(verdicts)
+	r.grow(blocks)
 }
 
 // recall unmarks the ids that are known to be hidden, and appends the marked ones without a verdict, and their places.

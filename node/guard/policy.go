@@ -3,8 +3,6 @@ package guard
 import (
 	"slices"
 	"strings"
-	"sync"
-	"weak"
 
 	"graticule/catalog/privilege"
 	"graticule/catalog/propertyrule"
@@ -20,8 +18,7 @@ type policy struct {
 	labels    map[string]bool // the labels and types that clauses name
 	ruleKeys  map[string]bool // the properties that rules test
 
-	mu     sync.Mutex
-	latest weak.Pointer[memo] // weak, so that idle users hold no memory
+	shelf shelf
 }
 
 // decisions are those on one kind of element.

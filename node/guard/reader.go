@@ -1,10 +1,12 @@
 package guard
 
 import (
+	"math"
 	"slices"
 
 	"graticule/cypher/exec"
 	"graticule/graph"
+	"graticule/graphstore"
 )
 
 // reader also leaves out what is not to be seen. It decides on a batch at a time: the narrow methods take ids with a
@@ -14,41 +16,85 @@ type reader struct {
 	*policy
 	below exec.Graph
 
-	snapshot any   // nil if the transaction may write
+	store *graphstore.Tx // below; without it nothing is shared
+
 	memo     *memo // nil until it pays
+	shared   bool  // other statements may have the memo
+	borrowed bool  // it is shared although the statement may write
 	asked    int   // about how many elements
+	shareAt  int   // when to try for the user's memo
 	changes  changes
 	keys     [2][]*decision // of nodes and of relationships, by key id
 	free     []*scratch
 }
 
-// memoAfter is how many elements a statement looks at before it starts a memo.
-const memoAfter = 256
+const (
+	// memoAfter is how many elements a statement looks at before it starts a memo.
+	memoAfter = 256
+	// borrowAfter is how many a statement that may write looks at before it uses the shelf. Its commit then depends on
+	// the rules' labels and properties everywhere, and not only on the elements that it has looked at.
+	borrowAfter = 4096
+)
 
 func newReader(w *writer) *reader {
-	r := &reader{writer: w, policy: w.rights.policy, below: w.Graph}
-	if s, ok := r.below.(interface{ Snapshot() any }); ok {
-		r.snapshot = s.Snapshot()
+	r := &reader{writer: w, policy: w.rights.policy, below: w.Graph, shareAt: math.MaxInt}
+	r.store, _ = r.below.(*graphstore.Tx)
+	if r.mayWrite() {
+		if r.hasRules() {
+			r.changes.creator, _ = r.below.(creator)
+		}
+		if r.store != nil {
+			r.shareAt = borrowAfter
+		}
+		return r
 	}
-	if r.snapshot == nil && r.hasRules() {
-		r.changes.creator, _ = r.below.(creator)
+	snapshot := r.store.Snapshot()
+	if known, of := r.shelf.get(memoKey{}, snapshot); of == snapshot {
+		r.memo, r.shared = known.(*memo), true
+	} else {
+		r.shareAt = memoAfter
 	}
-	r.memo = r.memoOf(r.snapshot, false)
 	return r
 }
+
+func (r *reader) mayWrite() bool { return r.store == nil || !r.store.ReadOnly() }
 
 // tableOf returns the known verdicts of a decision that is about to be asked of n elements; it may be nil.
 func (r *reader) tableOf(d *decision, n int) *table {
 	if r.asked += n; r.asked < memoAfter {
-		if r.memo == nil {
-			return nil
-		}
-		return r.memo.tables[d.table].Load()
+		return r.known(d)
+	}
+	if r.borrowed && r.store.Written() {
+		r.giveBack()
 	}
 	if r.memo == nil {
-		r.memo = r.memoOf(r.snapshot, true)
+		r.memo = &memo{tables: make([]tablePointer, r.tables), size: &memoSize{}}
 	}
-	return loadOrMake(&r.memo.tables[d.table])
+	if r.asked >= r.shareAt {
+		r.share()
+	}
+	var made int64
+	t := loadOrMake(&r.memo.tables[d.table], &made)
+	r.grow(made)
+	return t
+}
+
+// known returns the verdicts of a decision that there are; it may be nil.
+func (r *reader) known(d *decision) *table {
+	if r.memo == nil || r.borrowed && r.store.Written() {
+		return nil
+	}
+	return r.memo.tables[d.table].Load()
+}
+
+// grow accounts for blocks that were added to the memo.
+func (r *reader) grow(blocks int64) {
+	if blocks == 0 {
+		return
+	}
+	if r.memo.size.blocks.Add(blocks); r.shared {
+		r.shelf.grown()
+	}
 }
 
 // scratch is the buffers of one call. Calls nest, so each takes its own.
@@ -62,6 +108,7 @@ type scratch struct {
 	ends   []graph.RelEnds
 	column graph.Column
 
+	request   graph.ExpandRequest
 	adjacency graph.Adjacency
 }
 
@@ -133,7 +180,7 @@ func (r *reader) narrowNodes(d *decision, ids []graph.NodeID, marks []bool) erro
 		return err
 	}
 	r.admitOwnNodes(s.nodes, seen)
-	record(t, s.nodes, seen)
+	record(r, t, s.nodes, seen)
 	for i, at := range s.places {
 		marks[at] = seen[i]
 	}
@@ -233,7 +280,7 @@ func (r *reader) narrowRels(d *decision, ids []graph.RelID, marks []bool) error 
 	if err != nil {
 		return err
 	}
-	record(t, s.rels, seen)
+	record(r, t, s.rels, seen)
 	for i, at := range s.places {
 		marks[at] = seen[i]
 	}
@@ -283,7 +330,7 @@ func (r *reader) narrowByType(ids []graph.RelID, types []graph.TypeID, marks []b
 	if err := r.decideRels(d, s, seen); err != nil {
 		return err
 	}
-	record(t, s.rels, seen)
+	record(r, t, s.rels, seen)
 	for i, at := range s.places {
 		marks[at] = seen[i]
 	}

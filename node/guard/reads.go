@@ -20,15 +20,23 @@ func keepMarked[T any](items []T, marks []bool) int {
 
 // keepNodes moves to the front the nodes for which all decisions hold, and returns how many they are.
 func (r *reader) keepNodes(ids []graph.NodeID, all ...*decision) (int, error) {
-	s := r.take()
-	defer r.release(s)
-	marks := filled(&s.marks, len(ids))
 	for _, d := range all {
-		if err := r.narrowNodes(d, ids, marks); err != nil {
-			return 0, err
+		if d.always {
+			continue
 		}
+		kept, known := keepVisible(r.known(d), ids)
+		if rest := ids[known:]; len(rest) > 0 {
+			s := r.take()
+			marks := filled(&s.marks, len(rest))
+			if err := r.narrowNodes(d, rest, marks); err != nil {
+				return 0, err
+			}
+			kept += copy(ids[kept:], rest[:keepMarked(rest, marks)])
+			r.release(s)
+		}
+		r.asked, ids = r.asked+known, ids[:kept]
 	}
-	return keepMarked(ids, marks), nil
+	return len(ids), nil
 }
 
 // nodeCursor leaves nodes out of a cursor.
@@ -262,10 +270,7 @@ func mask[ID ~uint64](
 
 // allVisible reports whether d is known to hold for all ids, as it usually is for ids that came from this reader.
 func allVisible[ID ~uint64](r *reader, d *decision, ids []ID) bool {
-	if d.always || r.memo == nil {
-		return d.always
-	}
-	return knownVisible(r.memo.tables[d.table].Load(), ids)
+	return d.always || knownVisible(r.known(d), ids)
 }
 
 // NodeColumn gives values that are seen.

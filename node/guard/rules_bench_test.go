@@ -1,21 +1,26 @@
 package guard
 
 import (
+	"fmt"
+	"math/rand/v2"
 	"slices"
 	"testing"
 	"time"
 )
 
 // BenchmarkOneRule reports how much longer reads take under one rule, which hides a tenth of the nodes, than without.
-// "changing" commits a write before each read, so that no verdict is known; "still" does not.
+// "first" is a user's first read, "still" a later one, and "changing" one after a commit that has hidden a node and
+// revealed another. "writable" is "changing" in a transaction that may write.
 func BenchmarkOneRule(b *testing.B) {
 	d := open(b, "CREATE INDEX FOR (n:Doc) ON (n.i)", "CREATE FULLTEXT INDEX texts FOR (n:Doc) ON EACH [n.text]",
 		`UNWIND range(0, 99999) AS i CREATE (:Doc {i: i, score: i % 97, text: 'w' + i % 500,
 			region: CASE i % 10 WHEN 9 THEN 'us' ELSE 'eu' END})`,
 		`MATCH (a:Doc) UNWIND range(1, 4) AS k MATCH (b:Doc {i: (a.i * 31 + k * 7919) % 100000}) CREATE (a)-[:CITES]->(b)`,
-		"CREATE (:Clock {n: 0})", "CALL db.awaitIndexes()")
+		"CALL db.awaitIndexes()")
 	all := granted(b, "GRANT MATCH {*} ON GRAPH *")
-	eu := granted(b, "GRANT MATCH {*} ON GRAPH * FOR (n:Doc) WHERE n.region = 'eu'", "GRANT MATCH {*} ON GRAPH * RELATIONSHIPS *")
+	rule := []string{"GRANT MATCH {*} ON GRAPH * FOR (n:Doc) WHERE n.region = 'eu'", "GRANT MATCH {*} ON GRAPH * RELATIONSHIPS *"}
+	const swap = "MATCH (n:Doc) WHERE n.i IN [%d8, %[1]d9] SET n.region = CASE n.region WHEN 'eu' THEN 'us' ELSE 'eu' END"
+	r := rand.New(rand.NewPCG(1, 1))
 	for _, read := range [][2]string{
 		{"lookup", "MATCH (n:Doc {i: 4242}) RETURN n"},
 		{"top", "MATCH (n:Doc) WHERE n.i > 500 RETURN n.i ORDER BY n.i LIMIT 10"},
@@ -27,27 +32,33 @@ func BenchmarkOneRule(b *testing.B) {
 		{"count", "MATCH (n:Doc) RETURN count(n)"},
 		{"degrees", "MATCH (n:Doc) RETURN max(COUNT { (n)-->() })"},
 	} {
-		for _, graph := range []string{"still", "changing"} {
-			b.Run(read[0]+"/"+graph, func(b *testing.B) {
+		for _, mode := range []string{"first", "still", "changing", "writable"} {
+			b.Run(read[0]+"/"+mode, func(b *testing.B) {
 				var times [2][]time.Duration
+				eu := granted(b, rule...)
 				for b.Loop() {
+					if mode == "first" {
+						eu = granted(b, rule...)
+					}
 					for i, as := range []*Rights{all, eu} {
-						if graph == "changing" {
-							if _, err := run(d, nil, "MATCH (c:Clock) SET c.n = c.n + 1"); err != nil {
+						if mode == "changing" || mode == "writable" {
+							if _, err := run(d, nil, fmt.Sprintf(swap, 1+r.IntN(9999))); err != nil {
 								b.Fatal(err)
 							}
 						}
-						start := time.Now()
-						if _, err := run(d, as, read[1]); err != nil {
-							b.Fatal(err)
-						}
+						start, tx := time.Now(), begin(b, d, mode == "writable")
+						runIn(b, d, tx, as, read[1])
+						tx.Close()
 						times[i] = append(times[i], time.Since(start))
 					}
 				}
-				fastest := func(all []time.Duration) float64 { return float64(slices.Min(all)) / float64(time.Microsecond) }
+				median := func(all []time.Duration) float64 {
+					slices.Sort(all)
+					return float64(all[len(all)/2]) / float64(time.Microsecond)
+				}
 				b.ReportMetric(0, "ns/op")
-				b.ReportMetric(fastest(times[0]), "µs-without")
-				b.ReportMetric(fastest(times[1])/fastest(times[0]), "ratio")
+				b.ReportMetric(median(times[0]), "µs-without")
+				b.ReportMetric(median(times[1])/median(times[0]), "ratio")
 			})
 		}
 	}

@@ -48,6 +48,12 @@ func open(t testing.TB, statements ...string) *cyphertest.Database {
 	if err != nil {
 		t.Fatal(err)
 	}
+	return load(t, d, statements...)
+}
+
+// load runs statements on a new database, and closes it with the test.
+func load(t testing.TB, d *cyphertest.Database, statements ...string) *cyphertest.Database {
+	t.Helper()
 	t.Cleanup(func() { d.Close() })
 	for _, s := range statements {
 		if _, err := run(d, nil, s); err != nil {
@@ -172,6 +178,7 @@ func randomGraph(r *rand.Rand, nodes int) []string {
 	out := []string{"CREATE " + strings.Join(parts, ", ")}
 	for name, on := range map[string]string{"nodes": "(e:A)", "rels": "()-[e:R]-()"} {
 		out = append(out, "CREATE INDEX FOR "+on+" ON (e.n)", "CREATE INDEX FOR "+on+" ON (e.region, e.n)",
+			"CREATE CONSTRAINT unique_"+name+" FOR "+on+" REQUIRE e.id IS UNIQUE",
 			"CREATE TEXT INDEX FOR "+on+" ON (e.text)", "CREATE POINT INDEX FOR "+on+" ON (e.at)",
 			"CREATE FULLTEXT INDEX text_"+name+" FOR "+on+" ON EACH [e.text, e.title]",
 			"CREATE VECTOR INDEX vec_"+name+" FOR "+on+" ON (e.vec) OPTIONS {indexConfig: "+
@@ -204,7 +211,27 @@ func restrictedQueries() []string {
 		"MATCH (e) RETURN id(e), apoc.node.degree(e), apoc.coll.sort(apoc.node.relationship.types(e))",
 		"CALL apoc.export.json.all(null, {stream: true}) YIELD data RETURN data",
 		"CALL apoc.export.csv.all(null, {stream: true}) YIELD data RETURN data",
+		"CALL apoc.export.graphml.all(null, {stream: true}) YIELD data RETURN data",
+		"CALL apoc.export.cypher.all(null, {stream: true}) YIELD cypherStatements RETURN cypherStatements",
+		"CALL apoc.export.json.query('MATCH p = (:C)-->() RETURN p ORDER BY p', null, {stream: true}) YIELD data RETURN data",
+		"UNWIND range(0, 90) AS v MATCH (e:A {id: v}) RETURN id(e)",
+		"UNWIND range(0, 90) AS v MATCH ()-[e:R {id: v}]->() RETURN id(e)",
+		"CYPHER 25 MATCH (e:A) SEARCH e IN (VECTOR INDEX vec_nodes FOR [0.5, 0.5] LIMIT 5) SCORE AS s RETURN id(e), s",
+		"CYPHER 25 MATCH (e:A) SEARCH e IN (VECTOR INDEX vec_nodes FOR [0.5, 0.5] WHERE e.n > 9 LIMIT 5) RETURN id(e)",
+		"MATCH (a:C), (b:B) WHERE id(a) < 30 AND id(b) < 30 CALL apoc.algo.allSimplePaths(a, b, '', 3) YIELD path RETURN count(*)",
+		"MATCH (a:C) CALL apoc.neighbors.tohop(a, 'R|S', 2) YIELD node RETURN id(a), count(node)",
+		"CALL apoc.cypher.run('MATCH (e) RETURN sum(e.n) AS n', {}) YIELD value RETURN value",
+		"CALL apoc.graph.fromDB('g', {}) YIELD graph RETURN size(graph.nodes), size(graph.relationships)",
+		"CALL apoc.nodes.group(['*'], ['region']) YIELD node RETURN DISTINCT labels(node), properties(node)",
+		"CALL apoc.meta.data({sample: -1})", "CALL apoc.meta.schema({sample: -1})", "CALL apoc.stats.degrees()",
+		"CALL apoc.meta.nodeTypeProperties({sample: -1})", "CALL apoc.meta.relTypeProperties({sample: -1})",
+		"CALL apoc.meta.graph() YIELD nodes UNWIND nodes AS e RETURN properties(e)",
+		"CALL apoc.schema.properties.distinctCount()", "RETURN apoc.hashing.fingerprintGraph(), apoc.meta.nodes.count()",
+		"CALL apoc.schema.nodes() YIELD name, size, valuesSelectivity RETURN *",
+		"CALL db.stats.retrieve('GRAPH COUNTS') YIELD data RETURN data.nodes, data.relationships, data.indexes",
+		"MATCH (a:C), (b:C) RETURN id(a), sum(gds.alpha.linkprediction.commonNeighbors(a, b))",
 	}
+	out = append(out, projections...)
 	for name, match := range map[string]string{"Nodes": "MATCH (e:A) ", "Relationships": "MATCH ()-[e:R]->() "} {
 		for _, rest := range []string{
 			"WHERE e.n IN range(0, 20) RETURN id(e)", "WHERE e.n > 20 RETURN id(e), e.n",
@@ -231,37 +258,42 @@ func restrictedQueries() []string {
 	return out
 }
 
+func randomPrivileges(r *rand.Rand) (models []model, commands []string) {
+	for _, relationship := range []bool{false, true} {
+		if r.IntN(3) > 0 {
+			models = append(models, model{relationship: relationship, action: pick(r, "MATCH", "MATCH", "TRAVERSE"), key: "*"})
+		}
+		for range 1 + r.IntN(3) {
+			models = append(models, randomModel(r, false, relationship, r.IntN(4) > 0))
+		}
+	}
+	for i := range 1 + r.IntN(3) {
+		models = append(models, randomModel(r, true, r.IntN(3) == 0, i == 0 || r.IntN(2) == 0))
+	}
+	for _, m := range models {
+		commands = append(commands, m.command())
+	}
+	return models, commands
+}
+
 func TestAnswersEqualThoseOnACopyWithoutTheHiddenData(t *testing.T) {
 	restricted := map[string]bool{} // queries that have had rows, but not those of an unrestricted user
 	for seed := range uint64(12) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		statements := randomGraph(r, 120)
-		var models []model
-		for _, relationship := range []bool{false, true} {
-			if r.IntN(3) > 0 {
-				models = append(models, model{relationship: relationship, action: pick(r, "MATCH", "MATCH", "TRAVERSE"), key: "*"})
-			}
-			for range 1 + r.IntN(3) {
-				models = append(models, randomModel(r, false, relationship, r.IntN(4) > 0))
-			}
-		}
-		for i := range 1 + r.IntN(3) {
-			models = append(models, randomModel(r, true, r.IntN(3) == 0, i == 0 || r.IntN(2) == 0))
-		}
-		var commands []string
-		for _, m := range models {
-			commands = append(commands, m.command())
-		}
-		rights, whole, reduced := granted(t, commands...), open(t, statements...), open(t, append(statements, removal(models)...)...)
+		models, commands := randomPrivileges(r)
+		rights, whole := granted(t, commands...), openWithGDS(t, statements...)
+		reduced := openWithGDS(t, append(statements, removal(models)...)...)
 		for _, query := range restrictedQueries() {
-			want, err := run(reduced, nil, query)
+			want, err := answer(reduced, nil, query)
 			if err != nil {
 				t.Fatalf("%s: %v", query, err)
 			}
+			answered := len(want) > 0 && !strings.HasPrefix(want[len(want)-1], refused)
 			// The second run finds the plan of an unrestricted one, and verdicts of its own.
 			for _, as := range []*Rights{rights, nil, rights} {
-				got, err := run(whole, as, query)
-				restricted[query] = restricted[query] || as == nil && len(want) > 0 && !slices.Equal(got, want)
+				got, err := answer(whole, as, query)
+				restricted[query] = restricted[query] || as == nil && answered && !slices.Equal(got, want)
 				if err != nil || as != nil && !slices.Equal(got, want) {
 					t.Fatalf("seed %d: %s\n%s\ngot  %.600q, %v\nwant %.600q", seed, query, strings.Join(commands, "\n"),
 						strings.Join(got, "|"), err, strings.Join(want, "|"))

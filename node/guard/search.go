@@ -3,17 +3,13 @@ package guard
 import (
 	"cmp"
 	"context"
+	"errors"
 	"math"
 	"slices"
 
 	"graticule/graph"
 	"graticule/graphstore/fulltext"
 )
-
-// textViewer searches a full-text index as if it held only a part of its texts.
-type textViewer interface {
-	SearchTextIn(context.Context, *fulltext.View, graph.IndexID, string, graph.TextSearch) ([]graph.Hit, error)
-}
 
 func (r *reader) decisionsOf(x graph.Index) *decisions {
 	if x.Relationship {
@@ -29,8 +25,8 @@ func (r *reader) SearchText(ctx context.Context, idx graph.IndexID, query string
 	if !slices.ContainsFunc(r.indexed(r.decisionsOf(x), idx), func(d *decision) bool { return !d.always }) {
 		return r.below.SearchText(ctx, idx, query, o)
 	}
-	if viewer, ok := r.below.(textViewer); ok && r.hasRules() {
-		return r.searchView(ctx, viewer, x, query, o)
+	if r.store != nil && r.hasRules() {
+		return r.searchView(ctx, x, query, o)
 	}
 	hits, err := r.below.SearchText(ctx, idx, query, graph.TextSearch{Analyzer: o.Analyzer, Limit: -1})
 	if err != nil {
@@ -44,37 +40,88 @@ func (r *reader) SearchText(ctx context.Context, idx graph.IndexID, query string
 	return hits[min(o.Skip, len(hits)):], err
 }
 
-func (r *reader) searchView(
-	ctx context.Context, viewer textViewer, x graph.Index, query string, o graph.TextSearch,
-) ([]graph.Hit, error) {
-	fields := make([]*decision, len(x.Properties))
-	for i, key := range x.Properties {
-		fields[i] = r.decisionsOf(x).read(key)
+func (r *reader) searchView(ctx context.Context, x graph.Index, query string, o graph.TextSearch) ([]graph.Hit, error) {
+	part := textPart{index: x}
+	for _, key := range x.Properties {
+		part.fields = append(part.fields, r.decisionsOf(x).read(key))
 	}
+	statistics, err := total[*fulltext.Statistics]{
+		key: x.ID, size: r.covered(x), compute: part.statistics, update: part.update,
+	}.of(r)
+	if err != nil && !errors.Is(err, errStartOver) { // else the search waits for the index, and takes the statistics
+		return nil, err
+	}
+	r.tableOf(part.fields[0], memoAfter) // the postings are asked about one by one, and more than once
 	var failed error
-	view := fulltext.View{Visible: func(field int, id uint64) bool {
-		seen, err := r.holds(fields[field], x.Relationship, id)
-		failed = cmp.Or(failed, err)
-		return seen
-	}}
-	var hits []graph.Hit
-	searched := false
-	search := func() (_ *fulltext.Statistics, err error) {
-		if view.Statistics == nil {
-			if err := r.decideAll(x, fields); err != nil {
-				return nil, err
+	view := fulltext.View{Visible: part.visible(r, &failed), Statistics: statistics}
+	hits, err := r.store.SearchTextIn(ctx, &view, x.ID, query, o)
+	return hits, cmp.Or(err, failed)
+}
+
+// covered counts the elements with the labels or types of an index, whether they are seen or not.
+func (r *reader) covered(x graph.Index) (size int64) {
+	for _, name := range x.Labels {
+		if x.Relationship {
+			if typ, known := r.Type(name); known {
+				n, _ := r.below.RelCount(graph.AnyLabel, typ, graph.AnyLabel)
+				size += n
 			}
+		} else if label, known := r.Label(name); known {
+			size += r.below.NodeCount(label)
 		}
-		hits, err = viewer.SearchTextIn(ctx, &view, x.ID, query, o)
-		searched = true
-		return view.Statistics, cmp.Or(err, failed)
 	}
-	statistics, err := total(r, x.ID, search)
-	if !searched {
-		view.Statistics = statistics
-		_, err = search()
+	return size
+}
+
+// textPart is the part of a full-text index that is seen.
+type textPart struct {
+	index  graph.Index
+	fields []*decision
+}
+
+func (p textPart) visible(r *reader, failed *error) func(field int, id uint64) bool {
+	return func(field int, id uint64) bool {
+		seen, err := r.holds(p.fields[field], p.index.Relationship, id)
+		if *failed == nil {
+			*failed = err
+		}
+		return seen
 	}
-	return hits, err
+}
+
+func (p textPart) statistics(r *reader) (*fulltext.Statistics, error) {
+	x := r.store.TextIndex(p.index.ID)
+	if x == nil {
+		return nil, errStartOver
+	}
+	err := r.decideAll(p.index, p.fields)
+	statistics := x.StatisticsOfAll(p.visible(r, &err))
+	return statistics, err
+}
+
+func (p textPart) update(old *fulltext.Statistics, d *diff) (_ *fulltext.Statistics, err error) {
+	before, after := d.before.store.TextIndex(p.index.ID), d.after.store.TextIndex(p.index.ID)
+	if before == nil || after == nil {
+		return nil, errStartOver
+	}
+	ids := plainIDs(d.nodes)
+	if p.index.Relationship {
+		rels, err := d.affectedRels()
+		if err != nil {
+			return nil, err
+		}
+		ids = plainIDs(rels)
+	}
+	gone, come := before.StatisticsOf(ids, p.visible(d.before, &err)), after.StatisticsOf(ids, p.visible(d.after, &err))
+	return old.Replace(gone, come), err
+}
+
+func plainIDs[ID ~uint64](ids []ID) []uint64 {
+	out := make([]uint64, len(ids))
+	for i, id := range ids {
+		out[i] = uint64(id)
+	}
+	return out
 }
 
 // decideAll fills the memo for the elements of an index in batches, before they are asked about one by one.

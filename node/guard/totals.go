@@ -9,25 +9,6 @@ import (
 // countBatch is how many elements are looked at at once to count them.
 const countBatch = 1024
 
-// total returns what compute finds over all that is seen, once for each snapshot. key is of a type of its own.
-func total[T any](r *reader, key any, compute func() (T, error)) (T, error) {
-	if r.snapshot == nil {
-		return compute()
-	}
-	if r.memo == nil {
-		r.memo = r.memoOf(r.snapshot, true)
-	}
-	known, _ := r.memo.totals.Load(key)
-	if v, ok := known.(T); ok {
-		return v, nil
-	}
-	v, err := compute()
-	if err == nil {
-		r.memo.totals.Store(key, v)
-	}
-	return v, err
-}
-
 // Degree counts the relationships that are seen.
 func (r *reader) Degree(ids []graph.NodeID, dir graph.Direction, types []graph.TypeID, out []int64) error {
 	if r.rels.traverse.always {
@@ -36,85 +17,135 @@ func (r *reader) Degree(ids []graph.NodeID, dir graph.Direction, types []graph.T
 	clear(out[:len(ids)])
 	s := r.take()
 	defer r.release(s)
-	for req := (graph.ExpandRequest{Sources: ids, Direction: dir, Types: types, Limit: 4 * countBatch}); !req.Done(); {
-		first, adj := req.Source, &s.adjacency
-		if err := r.Expand(&req, adj); err != nil {
+	req, adj := &s.request, &s.adjacency
+	for *req = (graph.ExpandRequest{Sources: ids, Direction: dir, Types: types, Limit: 4 * countBatch}); !req.Done(); {
+		first := req.Source
+		if err := r.below.Expand(req, adj); err != nil {
 			return err
 		}
-		for i := range len(adj.Offset) - 1 {
+		rows := len(adj.Offset) - 1
+		done := r.addKnownDegrees(ids[first:first+rows], adj, out[first:])
+		if done == rows {
+			continue
+		}
+		if err := r.narrowAdjacency(ids[first:], adj); err != nil {
+			return err
+		}
+		for i := done; i < rows; i++ {
 			out[first+i] += int64(adj.Offset[i+1] - adj.Offset[i])
 		}
 	}
 	return nil
 }
 
+// addKnownDegrees counts for as many leading sources as the verdicts on nodes settle, and returns their number.
+func (r *reader) addKnownDegrees(sources []graph.NodeID, adj *graph.Adjacency, out []int64) int {
+	if !r.relItself.always {
+		return 0
+	}
+	t := r.known(r.nodes.traverse)
+	for i, source := range sources {
+		n, known := countVisible(t, adj.Neighbour[adj.Offset[i]:adj.Offset[i+1]])
+		if !known || t.get(uint64(source)) != visible {
+			return i
+		}
+		out[i] += n
+	}
+	return len(sources)
+}
+
 // NodeCount counts the nodes that are seen.
 func (r *reader) NodeCount(label graph.LabelID) int64 {
+	size := r.below.NodeCount(label)
 	if r.nodes.traverse.always {
-		return r.below.NodeCount(label)
+		return size
 	}
-	count, _ := total(r, label, func() (count int64, err error) { // the interface has no error to give
-		c := r.ScanNodes
-		if label != graph.AnyLabel {
-			c = func() graph.NodeCursor { return r.ScanLabel(label) }
-		}
-		cursor, buf := c(), make([]graph.NodeID, countBatch)
-		defer cursor.Close()
-		for n := 1; n > 0 && err == nil; count += int64(n) {
-			n, err = cursor.Next(buf)
-		}
-		return count, err
-	})
+	count, _ := total[int64]{ // the interface has no error to give
+		key: label, size: size,
+		compute: func(r *reader) (int64, error) { return r.countNodes(label) },
+		update: func(count int64, d *diff) (int64, error) {
+			before, err := d.before.countNodesAmong(d.nodes, label)
+			if err != nil {
+				return 0, err
+			}
+			after, err := d.after.countNodesAmong(d.nodes, label)
+			return count - before + after, err
+		},
+	}.of(r)
 	return count
 }
 
-type relShape struct {
-	start, end graph.LabelID
-	typ        graph.TypeID
+func (r *reader) countNodes(label graph.LabelID) (count int64, err error) {
+	scan := r.ScanNodes
+	if label != graph.AnyLabel {
+		scan = func() graph.NodeCursor { return r.ScanLabel(label) }
+	}
+	cursor, buf := scan(), make([]graph.NodeID, countBatch)
+	defer cursor.Close()
+	for n := 1; n > 0 && err == nil; count += int64(n) {
+		n, err = cursor.Next(buf)
+	}
+	return count, err
 }
 
-// RelCount counts the relationships that are seen.
+func (r *reader) countNodesAmong(ids []graph.NodeID, label graph.LabelID) (count int64, err error) {
+	marks := make([]bool, len(ids))
+	if label == graph.AnyLabel {
+		err = r.NodesExist(ids, marks)
+	} else {
+		err = r.HasLabel(ids, label, marks)
+	}
+	for _, marked := range marks {
+		if marked {
+			count++
+		}
+	}
+	return count, err
+}
+
+// RelCount counts the relationships that are seen. With a label it is an estimate, as in the store.
 func (r *reader) RelCount(start graph.LabelID, typ graph.TypeID, end graph.LabelID) (int64, bool) {
-	if r.rels.traverse.always && (start == graph.AnyLabel || end == graph.AnyLabel) {
-		return r.below.RelCount(start, typ, end)
+	size, exact := r.below.RelCount(start, typ, end)
+	if r.rels.traverse.always {
+		return size, exact
 	}
-	shape := relShape{start, end, typ}
-	count, _ := total(r, shape, func() (int64, error) { return r.countRels(shape) })
-	return count, true
+	count, _ := total[int64]{
+		key: typ, size: size,
+		compute: func(r *reader) (int64, error) { return r.countRels(typ) },
+		update: func(count int64, d *diff) (int64, error) {
+			ids, err := d.affectedRels()
+			if err != nil {
+				return 0, err
+			}
+			before, err := d.before.countRelsAmong(ids, typ)
+			if err != nil {
+				return 0, err
+			}
+			after, err := d.after.countRelsAmong(ids, typ)
+			return count - before + after, err
+		},
+	}.of(r)
+	return count, start == graph.AnyLabel && end == graph.AnyLabel
 }
 
-func (r *reader) countRels(shape relShape) (count int64, _ error) {
-	c, s := r.ScanRels(shape.typ), r.take()
-	defer c.Close()
-	defer r.release(s)
-	ids, ends := resize(&s.rels, countBatch), resize(&s.ends, countBatch)
-	for {
-		n, err := c.Next(ids, ends)
-		if err != nil || n == 0 {
-			return count, err
-		}
-		nodes, starts, finishes := resize(&s.nodes, n), filled(&s.marks, n), filled(&s.has, n)
-		if shape.start != graph.AnyLabel {
-			for i := range nodes {
-				nodes[i] = ends[i].Start
-			}
-			err = r.below.HasLabel(nodes, shape.start, starts)
-		}
-		if shape.end != graph.AnyLabel && err == nil {
-			for i := range nodes {
-				nodes[i] = ends[i].End
-			}
-			err = r.below.HasLabel(nodes, shape.end, finishes)
-		}
-		if err != nil {
-			return count, err
-		}
-		for i := range n {
-			if starts[i] && finishes[i] {
-				count++
-			}
+func (r *reader) countRels(typ graph.TypeID) (count int64, err error) {
+	cursor, ids, ends := r.ScanRels(typ), make([]graph.RelID, countBatch), make([]graph.RelEnds, countBatch)
+	defer cursor.Close()
+	for n := 1; n > 0 && err == nil; count += int64(n) {
+		n, err = cursor.Next(ids, ends)
+	}
+	return count, err
+}
+
+func (r *reader) countRelsAmong(ids []graph.RelID, typ graph.TypeID) (count int64, _ error) {
+	ends := make([]graph.RelEnds, len(ids))
+	err := r.RelEnds(ids, ends)
+	for _, e := range ends {
+		if e.Exists && (typ == graph.AnyType || e.Type == typ) {
+			count++
 		}
 	}
+	return count, err
 }
 
 // FixedNodes tells nothing where nodes may be hidden, or be missing from an index because their property is.
