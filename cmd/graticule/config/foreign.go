@@ -22,8 +22,6 @@ var foreignGroups = []foreignGroup{
 		dbms.security.auth_provider=native dbms.security.auth_providers=native`},
 	{slog.LevelError, "Only simple binds exist: protect them with ldaps:// or StartTLS, and remove the setting.", `
 		dbms.security.ldap.authentication.mechanism=simple`},
-	{slog.LevelWarn, "Referrals are not followed: name a server that has all users, such as a global catalog.", `
-		dbms.security.ldap.referral=ignore`},
 	{slog.LevelError, "Check its spelling against the security settings in docs/settings.md, or remove it.", `
 		dbms.security.* dbms.ssl.*`},
 	{slog.LevelError, "Hide properties with DENY READ and remove the setting.", `

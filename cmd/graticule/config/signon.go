@@ -60,6 +60,8 @@ func ldapSettings() []setting {
 			words(func(c *l) *string { return &c.Host })},
 		{"use_starttls", "false", "Whether an ldap:// connection is upgraded to TLS before anything is sent.",
 			flag(func(c *l) *bool { return &c.StartTLS })},
+		{"referral", "ignore", "What a search does with a referral: ignore, follow it with the same credentials, or throw an error.",
+			words(func(c *l) *string { return &c.Referral })},
 		{"connection_timeout", "30s", "Longest wait for a connection. A whole login takes at most 25 s.",
 			duration(func(c *node.Config) *time.Duration { return &c.SignOn.LDAP.ConnectionTimeout })},
 		{"read_timeout", "30s", "Longest wait for one answer.",

@@ -20,6 +20,7 @@ import (
 )
 
 // Entry has the values of an entry's attributes, by their names in lower case. Its password is "userpassword".
+// One with a "ref" stands for a subtree on the server at that URL.
 type Entry map[string][]string
 
 // Directory is an LDAP server. Like a real one, it takes a bind with an empty password for an anonymous one.
@@ -132,6 +133,12 @@ func (d *Directory) serve(c net.Conn, secure *tls.Config) {
 			}
 			reply(result(ldap.ApplicationBindResponse, code))
 		case request.Tag == ldap.ApplicationSearchRequest:
+			if address := d.referralAbove(request.Children[0].Data.String()); address != "" {
+				done := result(ldap.ApplicationSearchResultDone, ldap.LDAPResultReferral)
+				done.AppendChild(compound(ber.ClassContext, 3, text(address)))
+				reply(done)
+				continue
+			}
 			for _, entry := range d.search(request) {
 				if bound {
 					reply(entry)
@@ -160,11 +167,26 @@ func (d *Directory) accepts(name, password string) bool {
 	return false
 }
 
+func (d *Directory) referralAbove(base string) string {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for dn, e := range d.entries {
+		if e["ref"] != nil && within(base, dn, true) {
+			return e["ref"][0] + "/" + base
+		}
+	}
+	return ""
+}
+
 func (d *Directory) search(request *ber.Packet) (found []*ber.Packet) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	base, subtree := request.Children[0].Data.String(), request.Children[1].Value != int64(ldap.ScopeBaseObject)
 	for dn, e := range d.entries {
+		if e["ref"] != nil && within(dn, base, subtree) {
+			found = append(found, compound(ber.ClassApplication, ldap.ApplicationSearchResultReference, text(e["ref"][0]+"/"+dn+"??sub")))
+			continue
+		}
 		if !within(dn, base, subtree) || !e.matches(request.Children[6]) {
 			continue
 		}

@@ -6,10 +6,13 @@ import (
 	"fmt"
 	"net"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	goldap "github.com/go-ldap/ldap/v3"
+	"golang.org/x/text/unicode/norm"
 )
 
 // Neo4j's defaults.
@@ -32,6 +35,7 @@ const (
 type Config struct {
 	Host                           string // comma-separated servers, tried in order
 	StartTLS                       bool
+	Referral                       string // default ReferralIgnore, unlike Neo4j: following sends passwords to servers that the directory names
 	ConnectionTimeout, ReadTimeout time.Duration
 
 	UserDNTemplate     string
@@ -56,6 +60,7 @@ type Config struct {
 
 func (c Config) withDefaults() Config {
 	c.Host = cmp.Or(c.Host, "localhost")
+	c.Referral = cmp.Or(strings.ToLower(c.Referral), ReferralIgnore)
 	c.ConnectionTimeout, c.ReadTimeout = cmp.Or(c.ConnectionTimeout, 30*time.Second), cmp.Or(c.ReadTimeout, 30*time.Second)
 	c.UserDNTemplate = cmp.Or(c.UserDNTemplate, DefaultUserDNTemplate)
 	c.Attribute = cmp.Or(c.Attribute, DefaultAttribute)
@@ -76,6 +81,9 @@ func parenthesized(filter string) string {
 
 func (c Config) validate() error {
 	var errs []error
+	if !slices.Contains([]string{ReferralIgnore, ReferralFollow, ReferralThrow}, c.Referral) {
+		errs = append(errs, fmt.Errorf("referral %q: want ignore, follow or throw", c.Referral))
+	}
 	if !strings.Contains(c.UserDNTemplate, placeholder) {
 		errs = append(errs, errors.New("authentication.user_dn_template must contain {0}"))
 	}
@@ -112,6 +120,21 @@ func fields(list string) []string {
 type server struct {
 	host, address string
 	tls           bool // from the first byte
+	startTLS      bool
+}
+
+func namesServer(u *url.URL) bool {
+	return u.Hostname() != "" && u.User == nil && (u.Scheme == "ldap" || u.Scheme == "ldaps")
+}
+
+// serverAt returns the server of a URL, with StartTLS if it must be secure and would not be otherwise.
+func serverAt(u *url.URL, secure bool) server {
+	s, port := server{host: u.Hostname(), tls: u.Scheme == "ldaps"}, goldap.DefaultLdapPort
+	if s.tls {
+		port = goldap.DefaultLdapsPort
+	}
+	s.address, s.startTLS = net.JoinHostPort(s.host, cmp.Or(u.Port(), port)), secure && !s.tls
+	return s
 }
 
 func (c Config) servers() ([]server, error) {
@@ -121,17 +144,13 @@ func (c Config) servers() ([]server, error) {
 			text = "ldap://" + text
 		}
 		u, err := url.Parse(text)
-		if err != nil || u.Hostname() == "" || u.User != nil || strings.Trim(u.Path, "/") != "" ||
-			u.Scheme != "ldap" && u.Scheme != "ldaps" {
+		if err != nil || !namesServer(u) || strings.Trim(u.Path, "/") != "" {
 			return nil, errors.New("host: want HOST[:PORT], ldap://HOST[:PORT] or ldaps://HOST[:PORT]")
 		}
-		secure, port := u.Scheme == "ldaps", goldap.DefaultLdapPort
-		if secure && c.StartTLS {
+		if u.Scheme == "ldaps" && c.StartTLS {
 			return nil, errors.New("use_starttls cannot be combined with ldaps://")
-		} else if secure {
-			port = goldap.DefaultLdapsPort
 		}
-		out = append(out, server{u.Hostname(), net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), port)), secure})
+		out = append(out, serverAt(u, c.StartTLS))
 	}
 	if out == nil {
 		return nil, errors.New("host names no server")
@@ -151,4 +170,15 @@ func CanonicalDN(dn string) string {
 		}
 	}
 	return parsed.String()
+}
+
+// FoldName returns one form for the spellings of a user's name that a directory takes for the same (RFC 4518).
+func FoldName(name string) string {
+	visible := strings.Map(func(r rune) rune {
+		if unicode.IsSpace(r) || unicode.In(r, unicode.C, unicode.Mn) {
+			return -1
+		}
+		return r
+	}, norm.NFKD.String(name))
+	return strings.ToLower(visible)
 }

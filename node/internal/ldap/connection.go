@@ -18,6 +18,9 @@ type connection struct {
 	ctx     context.Context
 	timeout time.Duration // of each operation
 	unwatch func() bool
+	server  server
+
+	boundAs, password string // for following referrals
 }
 
 // connect returns a connection to the first server that answers, beginning with the one that did last.
@@ -54,10 +57,10 @@ func (d *Directory) dial(ctx context.Context, s server, timeout time.Duration) (
 		}
 		stream = encrypted
 	}
-	c := &connection{ldap: goldap.NewConn(stream, s.tls), socket: socket, ctx: ctx, timeout: d.cfg.ReadTimeout}
+	c := &connection{ldap: goldap.NewConn(stream, s.tls), socket: socket, ctx: ctx, timeout: d.cfg.ReadTimeout, server: s}
 	c.unwatch = context.AfterFunc(ctx, func() { _ = socket.Close() })
 	c.ldap.Start()
-	if d.cfg.StartTLS {
+	if s.startTLS {
 		deadline, _ := dialing.Deadline()
 		if err := c.within(time.Until(deadline), func() error { return c.ldap.StartTLS(secure) }); err != nil {
 			c.close()
@@ -88,22 +91,33 @@ func (c *connection) within(timeout time.Duration, operation func() error) error
 }
 
 func (c *connection) bind(dn, password string) error {
+	c.boundAs, c.password = dn, password
 	return c.within(c.timeout, func() error { return c.ldap.Bind(dn, password) })
 }
 
-// search returns no entries for a base that does not exist or is hidden.
-func (c *connection) search(base string, scope int, filter string, attributes []string) (entries []*goldap.Entry, err error) {
-	request := goldap.NewSearchRequest(base, scope, goldap.NeverDerefAliases, groupsMax, 0, false, filter, attributes, nil)
+// search returns no entries for a base that does not exist or is hidden, and both a referral and an error for one that
+// is on another server.
+func (c *connection) search(q query) (entries []entry, referrals []referral, err error) {
+	request := goldap.NewSearchRequest(q.base, q.scope, goldap.NeverDerefAliases, groupsMax, 0, false, q.filter, q.attributes, nil)
 	request.EnforceSizeLimit = true
-	err = c.within(c.timeout, func() error {
-		result, err := c.ldap.Search(request)
-		if err == nil {
-			entries = result.Entries
-		}
+	var result *goldap.SearchResult
+	err = c.within(c.timeout, func() (err error) {
+		result, err = c.ldap.Search(request)
 		return err
 	})
-	if err != nil && !goldap.IsErrorWithCode(err, goldap.LDAPResultNoSuchObject) {
-		return nil, fmt.Errorf("search below %s: %w", base, err)
+	if goldap.IsErrorWithCode(err, goldap.LDAPResultNoSuchObject) {
+		return nil, nil, nil
+	} else if err != nil {
+		if address := referralIn(err); address != "" {
+			referrals = []referral{{address, c.server, q.base}}
+		}
+		return nil, referrals, fmt.Errorf("search below %s: %w", q.base, err)
 	}
-	return entries, nil
+	for _, e := range result.Entries {
+		entries = append(entries, entry{e, c.server})
+	}
+	for _, address := range result.Referrals {
+		referrals = append(referrals, referral{address, c.server, q.base})
+	}
+	return entries, referrals, nil
 }

@@ -83,7 +83,7 @@ func (d *Directory) Authenticate(ctx context.Context, name, password string) (Us
 	if u, ok := d.cache.get(key); ok && !d.cfg.NoPasswordCache {
 		return u, nil
 	}
-	return d.ask(ctx, key, func(c *connection) (string, *goldap.Entry, error) { return d.logIn(c, name, password) })
+	return d.ask(ctx, key, func(c *connection) (string, *entry, error) { return d.logIn(c, name, password) })
 }
 
 // Lookup finds a user without a password, by the name or the canonical distinguished name. Given only one of them, a
@@ -99,32 +99,32 @@ func (d *Directory) Lookup(ctx context.Context, name, dn string) (User, error) {
 	} else if d.cfg.SearchForAttribute {
 		filter = filterFor(d.cfg.attributeFilter(), name)
 	}
-	return d.ask(ctx, key, func(c *connection) (string, *goldap.Entry, error) {
+	return d.ask(ctx, key, func(c *connection) (string, *entry, error) {
 		if err := d.bindSystem(c); err != nil {
 			return "", nil, err
 		}
 		both := name != "" && dn != ""
-		switch entry, err := d.findOne(c, base, scope, filter); {
+		switch e, err := d.findOne(c, base, scope, filter); {
 		case errors.Is(err, errUnknownUser) && !both:
 			return "", nil, nil
 		case err != nil:
 			return "", nil, err
-		case both && CanonicalDN(entry.DN) != dn:
+		case both && CanonicalDN(e.DN) != dn:
 			return "", nil, errUnknownUser
 		default:
-			return entry.DN, entry, nil
+			return e.DN, e, nil
 		}
 	})
 }
 
 // ask completes and caches the user whom find returns. find leaves the connection bound as whoever may search.
-func (d *Directory) ask(ctx context.Context, key cacheKey, find func(*connection) (string, *goldap.Entry, error)) (User, error) {
+func (d *Directory) ask(ctx context.Context, key cacheKey, find func(*connection) (string, *entry, error)) (User, error) {
 	var dn string
 	var groups []string
 	err := d.withConnection(ctx, func(c *connection) (err error) {
-		var entry *goldap.Entry
-		if dn, entry, err = find(c); err == nil {
-			groups, err = d.groupsOf(c, dn, entry)
+		var e *entry
+		if dn, e, err = find(c); err == nil {
+			groups, err = d.groupsOf(c, dn, e)
 		}
 		return err
 	})
@@ -161,19 +161,19 @@ func (d *Directory) withConnection(ctx context.Context, use func(*connection) er
 }
 
 // logIn binds as the user. The entry is nil if the search for groups does not find it.
-func (d *Directory) logIn(c *connection, name, password string) (dn string, entry *goldap.Entry, err error) {
+func (d *Directory) logIn(c *connection, name, password string) (dn string, e *entry, err error) {
 	dn = strings.ReplaceAll(d.cfg.UserDNTemplate, placeholder, goldap.EscapeDN(name))
 	if d.cfg.SearchForAttribute {
 		if err := d.bindSystem(c); err != nil {
 			return "", nil, err
 		}
-		entry, err = d.findOne(c, d.cfg.UserSearchBase, goldap.ScopeWholeSubtree, filterFor(d.cfg.attributeFilter(), name))
+		e, err = d.findOne(c, d.cfg.UserSearchBase, goldap.ScopeWholeSubtree, filterFor(d.cfg.attributeFilter(), name))
 		if err != nil {
 			return "", nil, err
 		}
-		dn = entry.DN
+		dn = e.DN
 	}
-	if err := c.bind(dn, password); refusesUser(err) {
+	if err := d.bindUser(c, e, dn, password); refusesUser(err) {
 		return "", nil, ErrRefused
 	} else if err != nil {
 		return "", nil, fmt.Errorf("bind as the user: %w", err)
@@ -183,12 +183,24 @@ func (d *Directory) logIn(c *connection, name, password string) (dn string, entr
 			return "", nil, err
 		}
 	}
-	if entry == nil {
-		if entry, err = d.findBound(c, name, dn); entry != nil {
-			dn = entry.DN
+	if e == nil {
+		if e, err = d.findBound(c, name, dn); e != nil {
+			dn = e.DN
 		}
 	}
-	return dn, entry, err
+	return dn, e, err
+}
+
+// bindUser binds at the server that holds the user's entry, if a search has found that.
+func (d *Directory) bindUser(c *connection, e *entry, dn, password string) error {
+	if e == nil || e.at == c.server {
+		return c.bind(dn, password)
+	}
+	other, err := d.bindAt(c, e.at, dn, password)
+	if err == nil {
+		other.close()
+	}
+	return err
 }
 
 func refusesUser(err error) bool {
@@ -205,22 +217,22 @@ func (d *Directory) bindSystem(c *connection) error {
 }
 
 // findBound returns the entry of the user who has bound, and never that of a namesake elsewhere in the tree.
-func (d *Directory) findBound(c *connection, name, bound string) (*goldap.Entry, error) {
+func (d *Directory) findBound(c *connection, name, bound string) (*entry, error) {
 	filter := filterFor(d.cfg.UserSearchFilter, name)
-	entries, err := c.search(d.cfg.UserSearchBase, goldap.ScopeWholeSubtree, filter, fields(d.cfg.GroupAttributes))
+	entries, err := d.search(c, query{d.cfg.UserSearchBase, goldap.ScopeWholeSubtree, filter, fields(d.cfg.GroupAttributes)})
 	if !strings.Contains(d.cfg.UserDNTemplate, "=") && len(entries) == 1 { // Active Directory binds {0}@example.com
-		return entries[0], nil
+		return &entries[0], nil
 	}
-	for _, entry := range entries {
-		if CanonicalDN(entry.DN) == CanonicalDN(bound) {
-			return entry, nil
+	for _, e := range entries {
+		if CanonicalDN(e.DN) == CanonicalDN(bound) {
+			return &e, nil
 		}
 	}
 	return nil, err
 }
 
-func (d *Directory) findOne(c *connection, base string, scope int, filter string) (*goldap.Entry, error) {
-	switch entries, err := c.search(base, scope, filter, fields(d.cfg.GroupAttributes)); {
+func (d *Directory) findOne(c *connection, base string, scope int, filter string) (*entry, error) {
+	switch entries, err := d.search(c, query{base, scope, filter, fields(d.cfg.GroupAttributes)}); {
 	case err != nil:
 		return nil, err
 	case len(entries) == 0:
@@ -228,13 +240,13 @@ func (d *Directory) findOne(c *connection, base string, scope int, filter string
 	case len(entries) > 1:
 		return nil, fmt.Errorf("%w: several entries have the name", ErrRefused)
 	default:
-		return entries[0], nil
+		return &entries[0], nil
 	}
 }
 
 // groupsOf returns the canonical names of a user's groups.
-func (d *Directory) groupsOf(c *connection, dn string, entry *goldap.Entry) (groups []string, err error) {
-	if entry == nil {
+func (d *Directory) groupsOf(c *connection, dn string, e *entry) (groups []string, err error) {
+	if e == nil {
 		return nil, nil
 	}
 	seen, pending := map[string]bool{}, []string{dn}
@@ -247,7 +259,7 @@ func (d *Directory) groupsOf(c *connection, dn string, entry *goldap.Entry) (gro
 		}
 	}
 	for _, attribute := range fields(d.cfg.GroupAttributes) {
-		for _, group := range entry.GetEqualFoldAttributeValues(attribute) {
+		for _, group := range e.GetEqualFoldAttributeValues(attribute) {
 			add(group)
 		}
 	}
@@ -262,7 +274,7 @@ func (d *Directory) groupsOf(c *connection, dn string, entry *goldap.Entry) (gro
 		for _, member := range members {
 			filter += filterFor(d.cfg.NestedGroupsFilter, member)
 		}
-		found, err := c.search(d.cfg.UserSearchBase, goldap.ScopeWholeSubtree, filter+")", []string{"1.1"}) // no attributes
+		found, err := d.search(c, query{d.cfg.UserSearchBase, goldap.ScopeWholeSubtree, filter + ")", []string{"1.1"}}) // no attributes
 		if err != nil {
 			return nil, err
 		}

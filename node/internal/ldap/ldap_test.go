@@ -185,3 +185,44 @@ func TestWrongSettingsAreNamed(t *testing.T) {
 		}
 	}
 }
+
+func TestReferrals(t *testing.T) {
+	const branch, zoe = "ou=branch," + base, "uid=zoe,ou=branch," + base
+	for _, c := range []struct {
+		what, referral, base, name, password, want string
+		down                                       bool
+	}{
+		{"a user elsewhere", "follow", base, "zoe@x", "pw", "[editor reader]", false},
+		{"her wrong password", "follow", base, "zoe@x", "no", "refused", false},
+		{"a group elsewhere", "FOLLOW", base, "ada@x", "pw", "[admin editor reader]", false},
+		{"a base elsewhere", "follow", branch, "zoe@x", "pw", "[editor]", false},
+		{"the other server is down", "follow", base, "ada@x", "pw", "unavailable", true},
+		{"by default", "", base, "ada@x", "pw", "[editor reader]", false},
+		{"by default, a user elsewhere", "", base, "zoe@x", "pw", "refused", false},
+		{"by default, a base elsewhere", "", branch, "zoe@x", "pw", "unavailable", false},
+		{"as an error", "throw", base, "ada@x", "pw", "unavailable", false},
+	} {
+		other := idp.NewDirectory(map[string]idp.Entry{
+			zoe: person("zoe", staff), "cn=heads," + branch: {"member": {ada}}, "cn=search," + base: {"userpassword": {"search-pw"}},
+		})
+		t.Cleanup(other.Close)
+		_, d := start(t, func(cfg *Config, s *idp.Directory) {
+			s.Put(branch, idp.Entry{"ref": {"ldap://" + other.Address}})
+			other.Put("ou=loop,"+branch, idp.Entry{"ref": {"ldap://" + s.Address}})
+			cfg.Host, cfg.Referral, cfg.UserSearchBase = "ldaps://"+s.TLSAddress, c.referral, c.base
+			cfg.UseSystemAccount, cfg.SearchForAttribute, cfg.Attribute = true, true, "mail"
+			cfg.NestedGroups, cfg.NestedGroupsFilter = true, "member={0}"
+			cfg.RoleMapping += ";cn=heads," + branch + "=admin"
+		})
+		d.roots.AppendCertsFromPEM(other.Certificate.Public)
+		if c.down {
+			other.Close()
+		}
+		if u, err := d.Authenticate(t.Context(), c.name, c.password); outcome(u, err) != c.want {
+			t.Errorf("%s: %v, %v; want %s", c.what, u, err, c.want)
+		}
+		if other.PlainBinds.Load() > 0 {
+			t.Errorf("%s: a password left TLS", c.what)
+		}
+	}
+}
