@@ -102,7 +102,7 @@ func (f *File) open() error {
 	if err := os.MkdirAll(filepath.Dir(f.cfg.Path), 0o750); err != nil {
 		return err
 	}
-	file, err := os.OpenFile(f.cfg.Path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o640)
+	file, err := os.OpenFile(f.cfg.Path, os.O_RDWR|os.O_APPEND|os.O_CREATE, 0o640)
 	if err != nil {
 		return err
 	}
@@ -111,6 +111,23 @@ func (f *File) open() error {
 		return errors.Join(err, file.Close())
 	}
 	f.file, f.size, f.checked = file, info.Size(), time.Now()
+	return f.endLine()
+}
+
+// endLine ends half a line that a crash has left, which would spoil the next one.
+func (f *File) endLine() error {
+	last := []byte{'\n'}
+	if f.size > 0 {
+		_, _ = f.file.ReadAt(last, f.size-1) // a device may not be readable
+	}
+	if last[0] == '\n' {
+		return nil
+	}
+	if _, err := f.file.WriteString("\n"); err != nil {
+		f.release()
+		return err
+	}
+	f.size++
 	return nil
 }
 

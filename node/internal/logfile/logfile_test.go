@@ -69,3 +69,16 @@ func TestNoRecordIsLostWhileTheFileCannotBeWritten(t *testing.T) {
 		t.Errorf("the files have %s", got)
 	}
 }
+
+func TestHalfALineFromACrashSpoilsNoOther(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "security.log")
+	if err := os.WriteFile(path, []byte(`{"message": "cut"}`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	f := New(Config{Path: path, Fallback: slog.New(slog.DiscardHandler)})
+	defer f.Close()
+	f.Logger().Info("next")
+	if got := fmt.Sprint(messages(t, path)); got != "[cut next]" {
+		t.Errorf("the file has %s", got)
+	}
+}
