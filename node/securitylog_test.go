@@ -36,6 +36,12 @@ func TestSecurityLogAndQueryLog(t *testing.T) {
 	s.try(s.as("bolt", m, forger, "canary password"), "RETURN 1")
 	s.try(s.as("bolt", m, token, "canary password"), "RETURN 1")
 	s.try(s.as("bolt", m, "grace", gracePassword), "CREATE ROLE mine")
+	router, err := neo4j.NewDriverWithContext("neo4j://"+m.cfg.Bolt.Listen, neo4j.BearerAuth(s.token("bob")))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer router.Close(t.Context())
+	s.code(router, neo4j.SessionConfig{ImpersonatedUser: "rita"}, "RETURN 'the routing table is refused'")
 	s.http(m, token, "GET /db/neo4j/backup", "")
 	s.http(m, token, "GET /db/nothing/backup", "")
 	s.http(m, token, "POST /db/system/restore", `{"version": 1}`)
@@ -67,6 +73,7 @@ func TestSecurityLogAndQueryLog(t *testing.T) {
 		"command|rolled back|ada>ada|oidc-corp|CREATE ROLE undone",
 		"impersonation|success|ada>rita|oidc-corp|",
 		"refusal|failure|ada>rita|oidc-corp|Create node",
+		"refusal|failure|bob>rita|oidc-corp|Cannot impersonate",
 		"command|failure|grace>grace|ldap|CREATE ROLE mine",
 		"refusal|failure|grace>grace|ldap|Permission has not been granted",
 		"backup|success|ada>ada|oidc-corp|backup of database neo4j",

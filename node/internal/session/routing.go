@@ -20,6 +20,16 @@ import (
 
 // Route makes the routing table for a driver.
 func (s *session) Route(ctx context.Context, req bolt.RouteRequest) (bolt.RoutingTable, error) {
+	table, err := s.route(ctx, req)
+	if err != nil {
+		who := s.actor(ctx)
+		who.Impersonated = req.ImpersonatedUser
+		s.m.Activity.Refused(who, req.Database, err)
+	}
+	return table, err
+}
+
+func (s *session) route(ctx context.Context, req bolt.RouteRequest) (bolt.RoutingTable, error) {
 	if _, err := s.m.catchUp(ctx, req.Bookmarks); err != nil {
 		return bolt.RoutingTable{}, err
 	}
