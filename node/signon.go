@@ -35,6 +35,7 @@ func ShownValue(value string) string { return redact.Setting(value) }
 
 func (n *Node) startKeyRefresh(group *errgroup.Group, work context.Context) (func(), error) {
 	if !n.cfg.NoAuth {
+		n.auth.RestoreKeys()
 		group.Go(func() error { n.auth.RefreshKeys(work); return nil })
 	}
 	return nil, nil

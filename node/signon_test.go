@@ -90,6 +90,15 @@ func (s *signOn) bearer(token string) neo4j.DriverWithContext {
 // try returns the rows of an auto-commit statement, or the code of its error.
 func (s *signOn) try(d neo4j.DriverWithContext, query string) string {
 	records, _, err := s.autoCommit(d, query)
+	return rowsOrCode(records, err)
+}
+
+func (s *signOn) tryIn(session neo4j.SessionWithContext, query string) string {
+	result, err := session.Run(s.t.Context(), query, nil)
+	return rowsOrCode(neo4j.CollectWithContext(s.t.Context(), result, err))
+}
+
+func rowsOrCode(records []*neo4j.Record, err error) string {
 	if e, ok := errors.AsType[*neo4j.Neo4jError](err); ok {
 		return e.Code
 	} else if e, ok := errors.AsType[*neo4j.TokenExpiredError](err); ok {
@@ -359,6 +368,53 @@ func TestLinkedUsers(t *testing.T) {
 	} {
 		wantPrinted(t, step.query, s.try(step.who, step.query), step.want)
 	}
+}
+
+func TestTokensAreVerifiedAfterARestartDuringAnOutage(t *testing.T) {
+	t.Parallel()
+	s := startSignOn(t, nil, "eu")
+	s.corp.Rotate(false)
+	token := s.token("ada", "reader")
+	wantPrinted(t, "before", s.try(s.bearer(token), whoAmI), "ada [PUBLIC reader]")
+	s.corp.Down.Store(true)
+	s.restart()
+	wantPrinted(t, "after", s.try(s.bearer(token), whoAmI), "ada [PUBLIC reader]")
+}
+
+func TestExternalUsersOnComposites(t *testing.T) {
+	t.Parallel()
+	s := startSignOn(t, nil, "eu")
+	for _, command := range []string{
+		"CREATE DATABASE vault WAIT", "CREATE COMPOSITE DATABASE shop", "CREATE ALIAS shop.docs FOR DATABASE neo4j",
+		"CREATE ALIAS shop.vault FOR DATABASE vault", "CREATE ROLE europe", "GRANT ACCESS ON DATABASE shop TO europe",
+		"GRANT MATCH {*} ON GRAPH neo4j FOR (n) WHERE n.region = 'eu' TO europe",
+		"UNWIND ['eu', 'eu', 'us'] AS region CREATE (:Doc {region: region})",
+	} {
+		s.run(s.admin, command, nil)
+	}
+	const shop, docs = "shop", "CALL { USE shop.docs MATCH (n) RETURN count(n) AS n } RETURN n"
+	onShop := func(d neo4j.DriverWithContext, query string) string {
+		session := d.NewSession(t.Context(), neo4j.SessionConfig{DatabaseName: shop})
+		defer session.Close(t.Context())
+		return s.tryIn(session, query)
+	}
+	for _, m := range []*member{s.members[0], s.addServer("gateway")} { // the gateway has no constituent
+		as := func(groups ...string) neo4j.DriverWithContext { // a namesake of the administrator
+			return s.with(m, neo4j.BearerAuth(s.token("neo4j", groups...)))
+		}
+		wantPrinted(t, "all", onShop(as("reader"), docs), "3")
+		wantPrinted(t, "by a rule", onShop(as("europe"), docs), "2")
+		wantPrinted(t, "from the directory", onShop(s.as("bolt", m, "grace", gracePassword), docs), "3")
+		wantPrinted(t, "without access", onShop(as(), docs), status.Forbidden)
+		wantPrinted(t, "without access to a constituent", onShop(as("europe"), "USE shop.vault RETURN 1"), status.Forbidden)
+		wantPrinted(t, "a reader's write", onShop(as("reader"), "USE shop.vault CREATE ()"), status.Forbidden)
+		wantPrinted(t, "a writer's", onShop(as("publisher"), "USE shop.vault CREATE () RETURN 1"), "1")
+	}
+	eventually(t, time.Minute, "a token expires between the start and a constituent", func() bool {
+		d := s.bearer(s.corp.Token("ada", idp.Claims{"groups": "reader", "exp": time.Now().Unix() + 2}))
+		return onShop(d, "RETURN 1") == "1" && onShop(d, "UNWIND [2000, 0] AS pause CALL { USE shop.docs WITH pause "+
+			"CALL apoc.util.sleep(pause) RETURN 1 AS a } WITH count(a) AS b CALL { USE shop.vault WITH b RETURN b AS c } RETURN c") == tokenExpired
+	})
 }
 
 func TestExternalUsersBeforeLevel3(t *testing.T) {

@@ -19,6 +19,7 @@ type Authenticator struct {
 
 	providers     atomic.Pointer[providers]
 	reconfiguring sync.Mutex // serializes the writers of providers
+	savingKeys    sync.Mutex
 	external      atomic.Pointer[externalCache]
 }
 

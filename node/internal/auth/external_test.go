@@ -120,3 +120,16 @@ func TestGuessesAtTheDirectoryAreLockedOut(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestSpellingsOfANameShareTheirLockout(t *testing.T) {
+	n, s, _ := providersFor(t)
+	if err := n.Configure(s); err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{"ADA", " \uff41da"} {
+		_, _ = n.LogInWithPassword(t.Context(), name, "guess", "client")
+	}
+	if _, err := n.LogInWithPassword(t.Context(), "Ada", "pw", "client"); err == nil || status.As(err).Code != status.AuthenticationRateLimit {
+		t.Errorf("after two guesses: %v", err)
+	}
+}

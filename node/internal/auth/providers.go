@@ -178,7 +178,11 @@ func (n *Authenticator) RefreshKeys(ctx context.Context) {
 func (n *Authenticator) refreshKeysOf(ctx context.Context, name string) {
 	defer func() { n.providers.Load().issuer(name).Close() }()
 	for failures := 0; ; {
-		err, pause := n.providers.Load().issuer(name).Refresh(ctx), refreshInterval
+		i := issuer{name, n.providers.Load().issuer(name)}
+		err, pause := i.Refresh(ctx), refreshInterval
+		if n.Ready.Load() { // before that the format level is unknown
+			n.saveKeys(i)
+		}
 		switch {
 		case ctx.Err() != nil:
 			return

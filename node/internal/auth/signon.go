@@ -60,11 +60,14 @@ func (n *Authenticator) LogInWithPassword(ctx context.Context, name, password, c
 	if err != nil {
 		host = client
 	}
+	ps := n.providers.Load()
 	key := name + "\x00" + host
+	if ps.authenticates(ProviderLDAP) && !n.hasPassword(name) { // each spelling must not have guesses of its own
+		key = ldap.FoldName(name) + "\x00" + host + "\x00" + ProviderLDAP
+	}
 	if n.locks.locked(key) {
 		return Principal{}, &LoginError{Name: name, Reason: errLockedOut}
 	}
-	ps := n.providers.Load()
 	who, guessed, err := n.checkPassword(ctx, ps, name, password)
 	if guessed && n.locks.fail(key) {
 		n.Log.Warn("a user is locked out for a while after failed logins",
@@ -138,6 +141,7 @@ func (n *Authenticator) LogInWithToken(ctx context.Context, text string) (Princi
 		}
 		id, err := i.Verify(ctx, token)
 		if err == nil {
+			n.saveKeys(i)
 			return n.admit(ctx, ps, login{provider: i.name, name: id.Name, subject: id.Name, roles: id.Roles, expires: id.Expires})
 		}
 		if refusal.Provider == "" && !errors.Is(err, oidc.ErrForeign) {

@@ -1,15 +1,20 @@
 package oidc
 
 import (
+	"crypto/ed25519"
 	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"reflect"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/go-jose/go-jose/v4"
+
+	"graticule/internal/testing/golden"
 	"graticule/internal/testing/idp"
 )
 
@@ -196,4 +201,63 @@ func FuzzVerify(f *testing.F) {
 			}
 		}
 	})
+}
+
+func TestSavedKeysServeOnlyWhileTheProviderIsDown(t *testing.T) {
+	t.Parallel()
+	issuer, first := start(t, nil)
+	token := issuer.Token("ada", nil)
+	wantError(t, "before the restart", first, token, nil)
+	saved := first.Unsaved()
+	if first.Unsaved() != nil {
+		t.Error("keys are to be saved twice")
+	}
+	restarted := func(cfg Config) *Provider {
+		p, err := New("corp", cfg, nil)
+		if err == nil {
+			err = p.Restore(saved)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(p.Close)
+		return p
+	}
+	issuer.Down.Store(true)
+	wantError(t, "down", restarted(first.cfg), token, nil)
+	wantError(t, "down and forged", restarted(first.cfg), issuer.BadTokens()["altered after signing"], ErrInvalid)
+	moved := first.cfg
+	moved.DiscoveryURI += "?other"
+	wantError(t, "another source", restarted(moved), token, ErrUnavailable)
+
+	issuer.Down.Store(false)
+	issuer.Rotate(false)
+	p := restarted(first.cfg)
+	wantError(t, "withdrawn meanwhile", p, token, ErrInvalid)
+	issuer.Down.Store(true)
+	wantError(t, "withdrawn, and then down", p, token, ErrUnavailable)
+	for _, damaged := range [][]byte{nil, saved[:len(saved)/2], []byte("[]")} {
+		if p.Restore(damaged) == nil {
+			t.Errorf("%q is accepted", damaged)
+		}
+	}
+}
+
+func TestGoldenSavedKeys(t *testing.T) {
+	p, err := New("corp", Config{DiscoveryURI: "https://id.example.com/discovery", Audience: "a"}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)).Public()
+	known := &metadata{endpoints: endpoints{Issuer: "https://id.example.com", JWKS: "https://id.example.com/keys"}}
+	known.add(jose.JSONWebKey{Key: key, KeyID: "1"})
+	p.known.Store(known)
+	p.unsaved.Store(true)
+	pinned := golden.Check(t, "signing-keys.golden", golden.Bytes{Name: "keys", Data: p.Unsaved()})
+	if err := p.Restore(pinned[0].Data); err != nil {
+		t.Fatal(err)
+	}
+	if read := p.restored.Load(); read.endpoints != known.endpoints || !reflect.DeepEqual(read.keys[0].Key, key) {
+		t.Errorf("read as %+v", read)
+	}
 }

@@ -38,6 +38,8 @@ type Provider struct {
 	client    *http.Client
 	userInfos userInfoCache
 	known     atomic.Pointer[metadata]
+	restored  atomic.Pointer[metadata] // from before the restart; may be nil
+	unsaved   atomic.Bool
 
 	fetching  chan struct{} // a lock that guards the fields below
 	fetchedAt time.Time     // when the last fetch began
@@ -47,7 +49,14 @@ type Provider struct {
 // metadata is what the provider has published. It is replaced, never changed.
 type metadata struct {
 	endpoints
-	keys []jose.JSONWebKey
+	keys      []jose.JSONWebKey
+	published bool // false until the provider has answered
+}
+
+func (m *metadata) add(key jose.JSONWebKey) {
+	if key.IsPublic() && key.Use != "enc" {
+		m.keys = append(m.keys, key)
+	}
 }
 
 // New checks cfg and contacts nobody. roots is nil for the system's certificate authorities.
@@ -81,8 +90,9 @@ func (p *Provider) Config() Config { return p.cfg }
 // Inherit takes over the keys of the provider that p replaces, if they come from the same place. A change of settings
 // during an outage must not lock users out.
 func (p *Provider) Inherit(old *Provider) {
-	if p.cfg.DiscoveryURI == old.cfg.DiscoveryURI && p.cfg.endpoints(endpoints{}) == old.cfg.endpoints(endpoints{}) {
+	if p.cfg.source() == old.cfg.source() {
 		p.known.Store(old.known.Load())
+		p.restored.Store(old.restored.Load())
 	}
 }
 
@@ -112,6 +122,9 @@ func (p *Provider) refreshAfter(ctx context.Context, after time.Time) error {
 	p.fetchedAt = time.Now()
 	if p.fetchErr = p.fetch(ctx); p.fetchErr != nil {
 		p.fetchErr = fmt.Errorf("%w: %w", ErrUnavailable, p.fetchErr)
+		if restored := p.restored.Load(); restored != nil && !p.known.Load().published && ctx.Err() == nil {
+			p.known.Store(restored)
+		}
 	}
 	return p.fetchErr
 }
@@ -119,7 +132,7 @@ func (p *Provider) refreshAfter(ctx context.Context, after time.Time) error {
 func (p *Provider) fetch(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
-	next := &metadata{endpoints: p.known.Load().endpoints}
+	next := &metadata{endpoints: p.known.Load().endpoints, published: true}
 	if p.cfg.DiscoveryURI != "" {
 		if found, err := p.discover(ctx); err == nil {
 			next.endpoints = found
@@ -136,11 +149,12 @@ func (p *Provider) fetch(ctx context.Context) error {
 	}
 	for _, raw := range set.Keys {
 		var key jose.JSONWebKey // a set may hold keys of types that are unknown here
-		if key.UnmarshalJSON(raw) == nil && key.IsPublic() && key.Use != "enc" {
-			next.keys = append(next.keys, key)
+		if key.UnmarshalJSON(raw) == nil {
+			next.add(key)
 		}
 	}
 	p.known.Store(next)
+	p.unsaved.Store(true)
 	return nil
 }
 

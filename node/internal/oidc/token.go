@@ -130,18 +130,23 @@ func (p *Provider) checkOrigin(ctx context.Context, t *Token) error {
 	if verified {
 		return nil
 	}
+	var failed error
 	if keyKnown { // most likely forged, but some providers keep the id when they replace a key
 		_ = p.refreshAfter(ctx, time.Now().Add(-fetchSpacing))
-	} else if err := p.Refresh(ctx); err != nil {
-		return err
+	} else {
+		failed = p.Refresh(ctx) // its failure may bring the keys from before a restart
 	}
-	if known = p.known.Load(); known.Issuer != t.registered.Issuer {
+	known = p.known.Load()
+	verified, keyKnown = known.verify(t)
+	switch {
+	case known.Issuer != "" && known.Issuer != t.registered.Issuer:
 		return ErrForeign
+	case verified:
+		return nil
+	case failed != nil && !keyKnown:
+		return failed
 	}
-	if verified, _ = known.verify(t); !verified {
-		return fmt.Errorf("%w: no key of the provider matches its signature", ErrInvalid)
-	}
-	return nil
+	return fmt.Errorf("%w: no key of the provider matches its signature", ErrInvalid)
 }
 
 // verify also reports whether the token names a key that is known.
