@@ -25,3 +25,16 @@ func timesSilenceOnly(driver string) bool {
 	major, _ := strconv.Atoi(version)
 	return name == "neo4j-go" || name == "neo4j-java" || name == "neo4j-python" && major >= 6
 }
+
+// forgetfulTTL lets a driver find the next leader well within the 30 s for which it retries a transaction.
+const forgetfulTTL = 5 * time.Second
+
+// HomeTTL returns how long a driver may keep the table of its user's home database, if others may be kept for ttl.
+// In sessions that name no database, the JavaScript driver (5.28 to at least 6.3) uses that table, but removes a dead
+// server from another one. It would dial a dead leader until the table expires.
+func HomeTTL(ttl time.Duration, driver string) time.Duration {
+	if strings.HasPrefix(driver, "neo4j-javascript/") {
+		return min(ttl, forgetfulTTL)
+	}
+	return ttl
+}

@@ -5,6 +5,7 @@ import (
 
 	"graticule/bolt"
 	"graticule/graph"
+	"graticule/node/internal/auth"
 	"graticule/routing"
 )
 
@@ -16,11 +17,26 @@ func (m *Manager) FailoverTimeout(info bolt.ConnInfo) time.Duration {
 		servers = append(servers, routing.Server{Candidate: routing.Candidate{Address: s.Bolt, Region: s.Region}})
 	}
 	remote := len(servers) > 1 && routing.ClientOf(info.RoutingContext, servers, m.Config.Region).Region != m.Config.Region
-	driver := ""
+	return m.Routing().ReceiveTimeout(remote, driverOf(info))
+}
+
+// driverOf returns the product of a connection's bolt_agent, or "".
+func driverOf(info bolt.ConnInfo) string {
 	if info.BoltAgent != nil {
 		if product, _ := info.BoltAgent.Get("product"); product.Kind() == graph.KindString {
-			driver = product.AsString()
+			return product.AsString()
 		}
 	}
-	return m.Routing().ReceiveTimeout(remote, driver)
+	return ""
+}
+
+// tableTTL shortens the lifetime of a table from which the session's driver may fail to remove a dead server.
+func (s *session) tableTTL(t bolt.RoutingTable, acting *auth.Grants) time.Duration {
+	ttl := routing.HomeTTL(t.TTL, driverOf(s.client.ConnInfo))
+	if ttl < t.TTL && len(t.Route) > 1 {
+		if home, err := s.m.visibleDatabase("", acting); err == nil && home.Name == t.Database {
+			return ttl
+		}
+	}
+	return t.TTL
 }

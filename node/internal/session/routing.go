@@ -46,6 +46,7 @@ func (s *session) route(ctx context.Context, req bolt.RouteRequest) (bolt.Routin
 	for {
 		t, err := s.m.routingTable(ctx, def, req.Context)
 		if err != nil || len(t.Write) > 0 || time.Now().After(until) {
+			t.TTL = s.tableTTL(t, acting)
 			return t, err
 		}
 		if !local.Sleep(ctx, 20*time.Millisecond) {
