@@ -7,10 +7,11 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { setTimeout as pause } from "node:timers/promises";
+import * as kafka from "./kafka.mjs";
 
 const require = createRequire(`${process.cwd()}/build/cdc/`);
 const [neo4j, bolt44, graphql] = ["neo4j-driver", "bolt44", "graphql"].map((name) => require(name));
-const { Neo4jGraphQL, Neo4jGraphQLSubscriptionsCDCEngine } = require("@neo4j/graphql");
+const { Neo4jGraphQL } = require("@neo4j/graphql");
 const address = (server, kind) => `127.0.0.1:${Number(process.env.CDC_PORT ?? 23600) + 3 * server + kind}`;
 const folder = mkdtempSync(`${tmpdir()}/cdc-`);
 const servers = [0, 1, 2].map((s) => spawn("bin/graticule", [
@@ -26,54 +27,35 @@ async function eventually(action) {
   }
 }
 
-async function kafkaStatements(driver) {
-  const old = bolt44.driver(`neo4j://${address(0, 0)}`);
-  const session = old.session();
-  let from = (await session.run("call db.cdc.earliest()")).records[0].get("id");
-  await driver.executeQuery("UNWIND range(0, 2499) AS i CREATE (:Row {i: i})");
-  const seen = [];
-  while (seen.length < 2500) {
-    await session.writeTransaction(async (tx) => {
-      await tx.run("CALL db.cdc.current()");
-      const result = await tx.run("call db.cdc.query($from, $selectors)", { from, selectors: [{ select: "n", labels: ["Row"] }] });
-      assert.equal(result.summary.server.protocolVersion, 4.4);
-      for (const r of result.records.slice(0, 1000)) { // the next batch resumes inside the transaction
-        assert.ok(bolt44.isDateTime(r.get("metadata").txCommitTime));
-        seen.push(r.get("event").state.after.properties.i.toInt());
-        from = r.get("id");
-      }
-    });
-  }
-  assert.deepEqual(seen, [...Array(2500).keys()]);
-  await old.close();
-  console.log("Bolt 4.4: 2500 events in three batches");
-}
-
+// Nothing names the database, as in the library's own examples.
 async function subscriptions(driver) {
-  const engine = new Neo4jGraphQLSubscriptionsCDCEngine({ driver, queryConfig: { database: "neo4j" } });
   const typeDefs = "type Movie @node @subscription { n: Int! }";
-  const schema = await new Neo4jGraphQL({ typeDefs, driver, features: { subscriptions: engine } }).getSchema();
+  const schema = await new Neo4jGraphQL({ typeDefs, driver, features: { subscriptions: true } }).getSchema();
   const document = graphql.parse("subscription { movieCreated { createdMovie { n } } }");
   const events = await graphql.subscribe({ schema, document, contextValue: {} });
   const seen = [];
   (async () => { for await (const e of events) seen.push(e.data.movieCreated.createdMovie.n); })();
-  for (let n = 0; n < 40; n++) {
-    if (n === 20) {
+  const bulk = 5000;
+  await driver.executeQuery(`UNWIND range(0, ${bulk - 1}) AS n CREATE (:Movie {n: n})`);
+  for (let n = bulk; n < bulk + 40; n++) {
+    if (n === bulk + 20) {
       const { records } = await driver.executeQuery("SHOW DATABASE neo4j YIELD address, writer WHERE writer", {}, { database: "system" });
       servers.find((_, s) => address(s, 0) === records[0].get("address")).kill("SIGKILL");
     }
-    await driver.executeQuery("MERGE (:Movie {n: $n})", { n: neo4j.int(n) }, { database: "neo4j" });
+    await driver.executeQuery("MERGE (:Movie {n: $n})", { n: neo4j.int(n) });
     await pause(60); // spreads the writes over several polls
   }
-  await eventually(() => assert.ok(seen.length >= 40));
-  assert.deepEqual(seen, [...Array(40).keys()]);
-  console.log("GraphQL: 40 events, once each and in order, across a killed leader");
+  await eventually(() => assert.ok(seen.length >= bulk + 40));
+  assert.deepEqual(seen, [...Array(bulk + 40).keys()]);
+  console.log(`GraphQL: ${seen.length} events, once each and in order, across a killed leader`);
 }
 
 try {
   const driver = neo4j.driver(`neo4j://${address(0, 0)}`, undefined, { resolver: () => [0, 1, 2].map((s) => address(s, 0)) });
   await eventually(() => driver.executeQuery("ALTER DATABASE neo4j SET OPTION txLogEnrichment 'FULL' WAIT", {}, { database: "system" }));
-  await kafkaStatements(driver);
+  const old = bolt44.driver(`neo4j://${address(0, 0)}`);
+  await kafka.source(bolt44, old);
+  await kafka.sink(bolt44, old);
   await subscriptions(driver);
 } catch (error) {
   console.error(error);
