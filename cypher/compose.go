@@ -15,7 +15,7 @@ import (
 // composed gives the rules and the library of a query with SHOW or TERMINATE in
 // it: each of them is a procedure of its own.
 func (e *Engine) composed(stmt *ast.Statement) (bind.Config, exec.Library) {
-	rules, lib := e.rules(), e.lib
+	rules, lib := e.rules(stmt.Version), e.lib
 	if len(stmt.Shown) == 0 {
 		return rules, lib
 	}

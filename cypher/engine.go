@@ -265,7 +265,7 @@ func (e *Engine) gathers(function string) int {
 }
 
 // rules tells the binder what the library holds.
-func (e *Engine) rules() bind.Config {
+func (e *Engine) rules(version int) bind.Config {
 	return bind.Config{
 		Aggregate: func(name string) bool { return fn.Aggregates[name] },
 		Function: func(name string) (bind.Function, bool) {
@@ -279,13 +279,13 @@ func (e *Engine) rules() bind.Config {
 			return bind.Function{Name: f.Name, Signature: f.Signature, Description: f.Description, Min: f.Min, Max: f.Max, Since: f.Since, Signature25: f.Signature25, Max25: f.Max25}, true
 		},
 		Signature: func(procedure string) string {
-			if p := e.lib.Procedures[lowerASCII(procedure)]; p != nil {
+			if p := e.lib.Procedures[lowerASCII(procedure)].In(version); p != nil {
 				return p.Signature
 			}
 			return ""
 		},
 		Outputs: func(procedure string) []string {
-			if p := e.lib.Procedures[lowerASCII(procedure)]; p != nil {
+			if p := e.lib.Procedures[lowerASCII(procedure)].In(version); p != nil {
 				return p.Outputs
 			}
 			return nil

@@ -163,7 +163,7 @@ func (p *Prepared) showGraph(s *ast.Show, env Env) ([]ShowColumn, [][]graph.Valu
 	case "FUNCTIONS":
 		return p.showFunctions(s.Filter)
 	case "PROCEDURES":
-		return p.engine.showProcedures()
+		return p.engine.showProcedures(p.Version())
 	}
 	return nil, nil
 }
@@ -240,10 +240,10 @@ func (p *Prepared) showFunctions(filter string) ([]ShowColumn, [][]graph.Value) 
 	return columns("name category description | signature isBuiltIn argumentDescription returnDescription aggregating rolesExecution rolesBoostedExecution isDeprecated deprecatedBy"), rows
 }
 
-func (e *Engine) showProcedures() ([]ShowColumn, [][]graph.Value) {
+func (e *Engine) showProcedures(version int) ([]ShowColumn, [][]graph.Value) {
 	var rows [][]graph.Value
 	for _, p := range e.lib.Procedures {
-		if p.Hidden {
+		if p = p.In(version); p.Hidden {
 			continue
 		}
 		inputs, outputs := p.Parameters()

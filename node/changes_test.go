@@ -68,6 +68,9 @@ func TestChangeProcedures(t *testing.T) {
 		m["connectionServer"] == c.members[0].cfg.Bolt.Listen, len(m["serverId"].(string)),
 		m["txStartTime"].(time.Time).After(m["txCommitTime"].(time.Time)),
 	}, "[neo4j ann DIFF bolt neo4j map[app:shop] true 8 false]")
+	committed := rows[len(rows)-1][3].(map[string]any)["txCommitTime"]
+	wantPrinted(t, "Cypher 5", c.run(d, "CYPHER 5 CALL db.cdc.current()", nil)[0][1:], "[]")
+	wantPrinted(t, "Cypher 25", c.run(d, "CYPHER 25 CALL db.cdc.current()", nil)[0][1:], fmt.Sprint([]any{committed}))
 	for i, row := range rows {
 		if rest := c.run(d, allChanges, map[string]any{"from": row[0]}); !reflect.DeepEqual(rest, rows[i+1:]) {
 			t.Errorf("after event %d: %v", i, rest)
@@ -145,10 +148,7 @@ func TestChangesOnEveryReplica(t *testing.T) {
 	first, secondary, read := drivers[0], drivers[3], neo4j.ExecuteQueryWithReadersRouting()
 	c.run(first, "CREATE (:Counter {n: 0})", nil)
 	c.run(secondary, "MATCH (n) RETURN n", nil)
-	eventually(t, time.Minute, "capture is on", func() bool { // the format level may still be rising
-		_, _, err := c.autoCommit(first, "ALTER DATABASE neo4j SET OPTION txLogEnrichment 'FULL'")
-		return err == nil
-	})
+	c.capture(first, "FULL")
 
 	// Contended updates are queued and forwarded, and each is still a transaction with its own metadata.
 	const each = 15

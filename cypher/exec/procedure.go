@@ -29,6 +29,16 @@ type Procedure struct {
 	// Stream, if set, is used instead of Call. It passes rows to emit as it makes them, may reuse a row afterwards,
 	// and must return an error of emit as it is.
 	Stream func(c *ProcedureContext, args []graph.Value, emit func(row []graph.Value) error) error
+
+	In25 *Procedure // takes its place in Cypher 25, where it has other columns
+}
+
+// In returns the procedure as a version of the language has it. p may be nil.
+func (p *Procedure) In(version int) *Procedure {
+	if p != nil && p.In25 != nil && version >= 25 {
+		return p.In25
+	}
+	return p
 }
 
 // rows calls the procedure and passes its rows to emit.
@@ -133,7 +143,7 @@ type Procedures map[string]*Procedure
 
 func (c *compiler) callProcedure(cl *ast.CallProcedure, standalone bool) (stage, *chain) {
 	c.serial = true
-	p := c.procs[strings.ToLower(cl.Name.Value)]
+	p := c.procs[strings.ToLower(cl.Name.Value)].In(c.version)
 	if p == nil || p.Name != cl.Name.Value && strings.EqualFold(p.Name, cl.Name.Value) {
 		e := status.New(status.ProcedureNotFound, "50N42", "There is no procedure with the name `%s` registered for this database instance. Please ensure you've spelled the procedure name correctly and that the procedure is properly deployed.", cl.Name.Value)
 		if strings.HasPrefix(cl.Name.Value, "gds.") && c.procs["gds.list"] != nil {

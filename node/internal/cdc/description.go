@@ -102,8 +102,10 @@ func (d *Description) metadata(c *graphstore.ChangeCommit, database string) grap
 	m.Put("connectionType", graph.String(d.ConnectionType))
 	m.Put("connectionClient", graph.String(d.ConnectionClient))
 	m.Put("connectionServer", graph.String(d.ConnectionServer))
-	m.Put("txStartTime", temporal.FromTime(time.Unix(0, started).UTC()))
-	m.Put("txCommitTime", temporal.FromTime(time.Unix(0, c.Time).UTC()))
+	m.Put("txStartTime", timeValue(started))
+	m.Put("txCommitTime", timeValue(c.Time))
 	m.Put("txMetadata", graph.MapOf(d.Metadata))
 	return graph.MapOf(m)
 }
+
+func timeValue(unixNanos int64) graph.Value { return temporal.FromTime(time.Unix(0, unixNanos).UTC()) }

@@ -42,9 +42,11 @@ func Procedures() (all []*exec.Procedure) {
 			"(id :: STRING, txId :: INTEGER, seq :: INTEGER, metadata :: MAP, event :: MAP)",
 			"Streams the captured changes after a change identifier that match any of the selectors.", nil)
 		query.Admin, query.Call, query.Stream = true, nil, streamChanges
-		all = append(all, query,
-			exec.Declare("READ", prefix+"current() :: (id :: STRING)",
-				"Returns the change identifier of this transaction's snapshot.", oneIdentifier(Reader.current)),
+		current := exec.Declare("READ", prefix+"current() :: (id :: STRING)",
+			"Returns the change identifier of this transaction's snapshot.", oneIdentifier(Reader.current))
+		current.In25 = exec.Declare("READ", prefix+"current() :: (id :: STRING, txCommitTime :: ZONED DATETIME)",
+			current.Description, oneIdentifier(Reader.current))
+		all = append(all, query, current,
 			exec.Declare("READ", prefix+"earliest() :: (id :: STRING)",
 				"Returns the change identifier after which all changes are retained.", oneIdentifier(Reader.earliest)))
 	}
@@ -77,6 +79,7 @@ func (r Reader) onNewest(ctx context.Context, read func(Reader) error) (err erro
 
 type positionFunc func(Reader, context.Context, []graph.Value) (graphstore.ChangePosition, error)
 
+// oneIdentifier makes a procedure whose row has an identifier and, for those that declare it, its commit time.
 func oneIdentifier(find positionFunc) func(*exec.ProcedureContext, []graph.Value) ([][]graph.Value, error) {
 	return func(c *exec.ProcedureContext, args []graph.Value) (rows [][]graph.Value, err error) {
 		err = withReader(c, func(r Reader) error {
@@ -84,7 +87,7 @@ func oneIdentifier(find positionFunc) func(*exec.ProcedureContext, []graph.Value
 				return r.explain(graphstore.ErrCaptureOff, "")
 			}
 			at, err := find(r, c.Context, args)
-			rows = [][]graph.Value{{graph.String(r.identifier(at))}}
+			rows = [][]graph.Value{{graph.String(r.identifier(at)), timeValue(at.Time)}}
 			return err
 		})
 		return rows, err
