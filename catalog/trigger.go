@@ -10,3 +10,14 @@ type Trigger struct {
 	Selector []byte `json:"selector"`
 	Params   []byte `json:"params"`
 }
+
+// TriggerBytesMax bounds the triggers of one database, which every change of its entry carries.
+const TriggerBytesMax = 256 << 10
+
+// TriggerBytes returns the size that TriggerBytesMax bounds.
+func TriggerBytes(triggers []Trigger) (bytes int) {
+	for _, t := range triggers {
+		bytes += len(t.Name) + len(t.Statement) + len(t.Selector) + len(t.Params)
+	}
+	return bytes
+}

@@ -172,6 +172,7 @@ func (n *Node) wire() {
 			NoAuth:          cfg.NoAuth,
 			OpenStatus:      cfg.OpenStatus,
 			OriginAllowed:   cfg.originAllowed,
+			Triggers:        cfg.Triggers,
 		},
 	}
 }

@@ -51,6 +51,9 @@ type Database struct {
 
 	Archive catalog.Archive `json:"archive,omitzero"`
 	Standby catalog.Standby `json:"standby,omitzero"`
+
+	Capture  string            `json:"txLogEnrichment,omitempty"`
+	Triggers []catalog.Trigger `json:"triggers,omitempty"`
 }
 
 // Of exports a state, with every list sorted by name.
@@ -63,7 +66,7 @@ func Of(s *catalog.State) *System {
 		out.Databases = append(out.Databases, Database{
 			Name: d.Name, Primaries: d.Primaries, Secondaries: d.Secondaries,
 			Language: d.Language, ReadOnly: d.ReadOnly, Offline: d.Offline, Policy: d.Policy,
-			Archive: d.Archive, Standby: d.Standby,
+			Archive: d.Archive, Standby: d.Standby, Capture: d.Capture.Mode, Triggers: d.Triggers,
 		})
 	}
 	if out.needsLevel3() {
@@ -74,7 +77,9 @@ func Of(s *catalog.State) *System {
 
 func (e *System) needsLevel3() bool {
 	level2 := catalog.State{FormatLevel: replication.Level2}
-	return len(e.Composites) > 0 || level2.Permits(catalog.Command{PutRoles: e.Roles, PutUsers: e.Users}) != nil
+	captures := slices.ContainsFunc(e.Databases, func(d Database) bool { return d.Capture != "" })
+	return len(e.Composites) > 0 || captures || e.HasTriggers() ||
+		level2.Permits(catalog.Command{PutRoles: e.Roles, PutUsers: e.Users}) != nil
 }
 
 func sorted[V any](byName map[string]V) []V {
@@ -89,7 +94,7 @@ func sorted[V any](byName map[string]V) []V {
 func (e *System) Encode() ([]byte, error) {
 	data, err := json.Marshal(e)
 	if len(data) > MaxSize {
-		return nil, fmt.Errorf("users, roles and aliases take %d bytes; a backup holds at most %d", len(data), MaxSize)
+		return nil, fmt.Errorf("users, roles, aliases and triggers take %d bytes; a backup holds at most %d", len(data), MaxSize)
 	}
 	return data, err
 }
@@ -124,15 +129,15 @@ func Decode(data []byte) (*System, error) {
 			}
 		}
 	}
-	if err := e.checkComposites(); err != nil {
+	if err := errors.Join(e.checkComposites(), e.checkTriggers()); err != nil {
 		return nil, err
 	}
 	return &e, nil
 }
 
-// Restore returns the command that adds the users, roles, composites, aliases and defaults to a cluster in state s,
-// replacing those of the same name. Whatever refers to a database that s lacks, or conflicts with a name in s, is left
-// out and described in skipped.
+// Restore returns the command that adds the users, roles, composites, aliases, triggers and defaults to a cluster in
+// state s, replacing those of the same name. Whatever refers to a database that s lacks, or conflicts with a name in s,
+// is left out and described in skipped.
 func (e *System) Restore(s *catalog.State) (c catalog.Command, skipped []string, err error) {
 	users := maps.Clone(s.Users)
 	for _, u := range e.Users {
@@ -163,7 +168,9 @@ func (e *System) Restore(s *catalog.State) (c catalog.Command, skipped []string,
 			c.All = append(c.All, catalog.Command{PutAlias: a})
 		}
 	}
-	return c, skipped, nil
+	triggers, left := e.restoreTriggers(s)
+	c.All = append(c.All, triggers...)
+	return c, append(skipped, left...), nil
 }
 
 func isActiveAdmin(u *catalog.User) bool {

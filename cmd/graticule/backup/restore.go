@@ -53,7 +53,7 @@ func RestoreCommand() *cobra.Command {
 
 Given the archive of system or a folder of backups, it rebuilds a cluster:
 creates each database from its archive or newest backup, with the topology it had, then restores system: users with
-their passwords, roles, privileges and aliases, replacing those of the same name. With names, restores only those.
+their passwords, roles, privileges, aliases and triggers, replacing those of the same name. With names, restores only those.
 
 The servers read the backups themselves, so they need access to the bucket or folder too.`,
 		Example: "  graticule restore --from-path s3://bucket/orders --until 2026-03-01T12:00:00Z --as orders-before\n" +
@@ -143,6 +143,11 @@ func (o *restoreOptions) rebuild(ctx context.Context, out io.Writer, server *htt
 		}
 	}
 	if len(names) > 0 && !containsName(names, systemDatabase) {
+		for _, d := range databases {
+			if len(d.Triggers) > 0 {
+				_, _ = fmt.Fprintf(out, "%s: it lacks its triggers until system is restored too\n", d.Name)
+			}
+		}
 		return nil
 	}
 	// Last, because aliases need their targets and the password in use may be replaced.
@@ -250,6 +255,9 @@ func (o *restoreOptions) restoreDatabase(ctx context.Context, out io.Writer, ser
 		if err := json.Unmarshal(policy, &options); err != nil {
 			return err
 		}
+	}
+	if d.Capture != "" {
+		options["txLogEnrichment"] = d.Capture
 	}
 	for _, statement := range o.statements(d) {
 		if err := o.administer(ctx, out, server, statement+waitClause, map[string]any{"name": d.Name, "options": options}); err != nil {

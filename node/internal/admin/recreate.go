@@ -72,7 +72,7 @@ func (a *administration) anew(name string, options *graph.Map) (*catalog.Databas
 		if err != nil {
 			return nil, err
 		}
-		d.Language, d.ReadOnly, d.Triggers = old.Language, old.ReadOnly, old.Triggers
+		d.Language, d.ReadOnly, d.Triggers, d.Capture = old.Language, old.ReadOnly, old.Triggers, old.Capture
 		return d, a.fetchSeed(d, uri)
 	}
 	if committed, _ := a.n.Catalog.State(); committed.ByID(old.ID).ID == "" && !slices.Contains(committed.Dropped, old.ID) {

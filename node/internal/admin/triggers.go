@@ -21,9 +21,6 @@ import (
 )
 
 const (
-	// triggerBytesMax bounds the triggers of one database, which every change of its catalog entry carries.
-	triggerBytesMax = 256 << 10
-
 	spreadTimeout = 30 * time.Second
 	spreadPause   = 20 * time.Millisecond
 )
@@ -69,15 +66,14 @@ func decodeTriggers(stored []catalog.Trigger) (out []apoc.Trigger) {
 	return out
 }
 
-func encodeTriggers(triggers []apoc.Trigger) (out []catalog.Trigger, bytes int) {
+func encodeTriggers(triggers []apoc.Trigger) (out []catalog.Trigger) {
 	for _, t := range triggers {
-		stored := catalog.Trigger{
+		out = append(out, catalog.Trigger{
 			Name: t.Name, Statement: t.Statement, Phase: t.Phase, Paused: t.Paused,
 			Selector: peer.Encoding.Append(nil, t.Selector), Params: peer.Encoding.Append(nil, t.Params),
-		}
-		out, bytes = append(out, stored), bytes+len(t.Name)+len(t.Statement)+len(stored.Selector)+len(stored.Params)
+		})
 	}
-	return out, bytes
+	return out
 }
 
 // Check implements apoc.TriggerStore.
@@ -101,10 +97,12 @@ func (s Triggers) Change(c *exec.ProcedureContext, database string, change apoc.
 			return outcome{}, catalog.ErrDatabaseNotFound
 		}
 		triggers, rows := change(decodeTriggers(old.Triggers))
-		d, bytes := *old, 0
-		if d.Triggers, bytes = encodeTriggers(triggers); bytes > triggerBytesMax {
+		d := *old
+		d.Triggers = encodeTriggers(triggers)
+		if bytes := catalog.TriggerBytes(d.Triggers); bytes > catalog.TriggerBytesMax {
 			return outcome{}, status.New(status.ArgumentError, "22N04",
-				"The triggers of a database may take %d KiB together, and these would take %d KiB.", triggerBytesMax>>10, bytes>>10)
+				"The triggers of a database may take %d KiB together, and these would take %d KiB.",
+				catalog.TriggerBytesMax>>10, bytes>>10)
 		}
 		if len(rows) > 0 && len(triggers) > 0 || !reflect.DeepEqual(d.Triggers, old.Triggers) { // a repeated call waits again
 			a.command = a.command.Then(catalog.Command{AlterDatabase: &d})

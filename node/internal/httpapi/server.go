@@ -78,4 +78,5 @@ type Config struct {
 	NoAuth          bool
 	OpenStatus      bool
 	OriginAllowed   func() string
+	Triggers        bool // may be installed, as a restore does
 }

@@ -10,6 +10,7 @@ import (
 
 	"graticule/catalog"
 	"graticule/catalog/export"
+	"graticule/cypher/exec"
 	"graticule/node/internal/auth"
 	"graticule/node/internal/failure"
 	"graticule/node/internal/local"
@@ -35,6 +36,20 @@ func allOf(actions ...string) permission {
 		}
 		return nil
 	}
+}
+
+// mayRestoreContent checks the privileges that only some backups need.
+func mayRestoreContent(r *http.Request, system *export.System) error {
+	g, loggedIn := r.Context().Value(grantsKey{}).(*auth.Grants)
+	if loggedIn && len(system.Composites) > 0 {
+		if err := mayRestoreComposites(g, r); err != nil {
+			return err
+		}
+	}
+	if loggedIn && system.HasTriggers() {
+		return g.MayCall(&exec.Procedure{Name: "apoc.trigger.install", Admin: true})
+	}
+	return nil
 }
 
 // serveSystemBackup writes the users, roles, aliases and database definitions (docs/format/backup.md).
@@ -89,11 +104,13 @@ func (n *Server) restoreSystem(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
-	if g, loggedIn := r.Context().Value(grantsKey{}).(*auth.Grants); loggedIn && len(system.Composites) > 0 {
-		if err := mayRestoreComposites(g, r); err != nil {
-			n.refuse(w, r, failure.Of(err))
-			return
-		}
+	var disabled []string
+	if !n.Config.Triggers {
+		disabled = system.DropTriggers("apoc.trigger.enabled is false on this server; set it, and restore system again")
+	}
+	if err := mayRestoreContent(r, system); err != nil {
+		n.refuse(w, r, failure.Of(err))
+		return
 	}
 	for r.Context().Err() == nil {
 		n.System.CatchUp(r.Context())
@@ -111,7 +128,7 @@ func (n *Server) restoreSystem(w http.ResponseWriter, r *http.Request) {
 			http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		default:
 			n.Log.Info("restored users, roles and aliases", "user", actorOf(r).User)
-			writeJSON(w, map[string][]string{"skipped": skipped})
+			writeJSON(w, map[string][]string{"skipped": append(skipped, disabled...)})
 		}
 		return
 	}
