@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"reflect"
+	"sync"
 	"testing"
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
@@ -57,4 +58,37 @@ func TestPrivilegesByPropertyValue(t *testing.T) {
 	}
 	c.restart()
 	expect(c.as("bolt", c.members[0], "rita", testPassword), count, nodes, int64(18))
+}
+
+// Contended updates run in one transaction of the store, where what another client has created must not count as one's own.
+func TestRulesHoldInABatchOfContendedUpdates(t *testing.T) {
+	t.Parallel()
+	c := startCluster(t, "eu")
+	admin := c.driver("bolt", c.members[0])
+	c.userWith(admin, "rita")
+	for _, command := range []string{
+		"GRANT MATCH {*} ON GRAPH * FOR (n) WHERE n.region = 'eu' TO rita_role", "GRANT WRITE ON GRAPH * TO rita_role",
+		"GRANT MATCH {*} ON GRAPH * FOR ()-[r]-() WHERE r.region = 'eu' TO rita_role",
+		"CREATE (c:Counter {region: 'eu', n: 0, seen: 0})-[:R]->(:Doc)",
+	} {
+		c.run(admin, command, nil)
+	}
+	const update = "MATCH (c:Counter) SET c.n = c.n + 1 CREATE (c)-[:R]->(:Doc {region: 'us'})"
+	rita := c.as("bolt", c.members[0], "rita", testPassword)
+	var writers sync.WaitGroup
+	for i := range 8 {
+		d, query := admin, update
+		if i%2 == 0 {
+			d, query = rita, update+" WITH c SET c.seen = c.seen + COUNT { (:Doc) } + COUNT { (c)-->() }"
+		}
+		writers.Go(func() {
+			for range 15 {
+				if _, _, err := c.autoCommit(d, query); err != nil {
+					t.Error(err)
+				}
+			}
+		})
+	}
+	writers.Wait()
+	wantPrinted(t, "updates, and what rita saw", c.run(admin, "MATCH (c:Counter) RETURN c.n, c.seen", nil), "[[120 120]]")
 }

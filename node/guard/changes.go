@@ -15,6 +15,33 @@ type creator interface {
 	RelCreated(graph.RelID) bool
 }
 
+// creations is the creator of a statement in a batch.
+type creations struct {
+	nodes map[graph.NodeID]bool
+	rels  map[graph.RelID]bool
+}
+
+func (c *creations) NodeCreated(id graph.NodeID) bool { return c.nodes[id] }
+func (c *creations) RelCreated(id graph.RelID) bool   { return c.rels[id] }
+
+// CreateNode notes the node if the transaction does not.
+func (r *reader) CreateNode(labels []graph.LabelID) (graph.NodeID, error) {
+	id, err := r.writer.CreateNode(labels)
+	if own, ok := r.changes.creator.(*creations); ok && err == nil {
+		own.nodes[id] = true
+	}
+	return id, err
+}
+
+// CreateRel notes the relationship if the transaction does not.
+func (r *reader) CreateRel(typ graph.TypeID, start, end graph.NodeID) (graph.RelID, error) {
+	id, err := r.writer.CreateRel(typ, start, end)
+	if own, ok := r.changes.creator.(*creations); ok && err == nil {
+		own.rels[id] = true
+	}
+	return id, err
+}
+
 func (c *changes) ownsNode(id graph.NodeID) bool {
 	return c.creator != nil && c.creator.NodeCreated(id)
 }

@@ -45,6 +45,16 @@ func (r *Rights) Over(g exec.Graph) exec.Graph {
 	return newReader(writing)
 }
 
+// OverBatch is Over for one statement in a transaction of the store that runs those of other clients too. What they
+// have created is judged like what is committed.
+func (r *Rights) OverBatch(g exec.Graph) exec.Graph {
+	g = r.Over(g)
+	if restricted, ok := g.(*reader); ok && restricted.changes.creator != nil {
+		restricted.changes.creator = &creations{nodes: map[graph.NodeID]bool{}, rels: map[graph.RelID]bool{}}
+	}
+	return g
+}
+
 func (r *Rights) refuse(format string, args ...any) error {
 	return status.New(status.Forbidden, "42NFF", format+" on database '"+r.database+"' is not allowed for "+r.who+".", args...)
 }

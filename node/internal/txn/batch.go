@@ -17,7 +17,7 @@ import (
 // commitBatch is one attempt at a batch. The transaction of the first job lends it its snapshot, locks and reservation.
 func commitBatch(batch []*job) error {
 	first := batch[0].tx
-	first.store, first.batched = nil, len(batch) > 1
+	first.store = nil
 	first.read.shared = slices.ContainsFunc(batch, func(j *job) bool { return j.tx.Strict })
 	ctx, release := untilOneEnds(batch)
 	defer release()
@@ -57,7 +57,7 @@ func runBatch(batch []*job) error {
 		}
 	}()
 	for _, j := range batch {
-		j.tx.store = first.store
+		j.tx.store, j.tx.batched = first.store, len(batch) > 1
 		j.abandon()
 	}
 	for _, j := range batch {

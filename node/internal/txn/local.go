@@ -151,7 +151,12 @@ func (t *Local) dropSnapshot() {
 func (t *Local) renewable(results int) bool { return !t.store.Written() && len(t.streams) <= results }
 
 // guarded returns the graph of a store's transaction as the user may see it.
-func (t *Local) guarded(store *graphstore.Tx) exec.Graph { return t.Grants.On(t.Database).Over(store) }
+func (t *Local) guarded(store *graphstore.Tx) exec.Graph {
+	if t.batched {
+		return t.Grants.On(t.Database).OverBatch(store)
+	}
+	return t.Grants.On(t.Database).Over(store)
+}
 
 func (t *Local) execute(s Statement, now time.Time) (*cypher.Cursor, error) {
 	if t.contender.Reserved() && !s.Updates() { // a read that has recalled a reservation was admitted without it
