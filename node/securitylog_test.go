@@ -27,6 +27,8 @@ func TestSecurityLogAndQueryLog(t *testing.T) {
 	s.try(ada, "ALTER USER nobody SET PASSWORD 'canary password'")
 	s.try(ada, "CREATE USER broken SET PASSWORD canary")
 	s.try(ada, "CALL dbms.security.clearAuthCache()")
+	s.try(ada, "CALL apoc.cypher.run('CALL dbms.security.clearAuthCache()', {})")
+	s.try(ada, "CALL apoc.periodic.iterate('RETURN 1 AS i', 'CALL dbms.security.clearAuthCache()', {parallel: true})")
 	s.try(ada, "SHOW USERS")
 	tx := s.begin(ada)
 	if _, err := s.in(tx, "CREATE ROLE undone"); errors.Join(err, tx.Rollback(t.Context())) != nil {
@@ -70,6 +72,8 @@ func TestSecurityLogAndQueryLog(t *testing.T) {
 		"command|success|ada>ada|oidc-corp|GRANT ROLE $r TO rita|{r: reader}|" + traceID,
 		"command|failure|ada>ada|oidc-corp|ALTER USER nobody SET PASSWORD '******'",
 		"command|success|ada>ada|oidc-corp|CALL dbms.security.clearAuthCache()",
+		"command|unknown|ada>ada|oidc-corp|dbms.security.clearAuthCache within CALL apoc.cypher.run(",
+		"command|unknown|ada>ada|oidc-corp|dbms.security.clearAuthCache within CALL apoc.periodic.iterate(",
 		"command|rolled back|ada>ada|oidc-corp|CREATE ROLE undone",
 		"impersonation|success|ada>rita|oidc-corp|",
 		"refusal|failure|ada>rita|oidc-corp|Create node",

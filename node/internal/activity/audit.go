@@ -54,12 +54,38 @@ var administrativeVerbs = strings.Fields(`set kill clear reload cordon uncordon 
 	quarantine unquarantine secondaryreplication install drop start stop add remove pause resume`)
 
 func administrative(c exec.Call) bool {
-	name := strings.ToLower(c.Name)
-	if !strings.HasPrefix(name, "dbms.") && !strings.HasPrefix(name, "apoc.trigger.") {
+	if !hasPrefixFold(c.Name, "dbms.") && !hasPrefixFold(c.Name, "apoc.trigger.") {
 		return false
 	}
-	last := name[strings.LastIndexByte(name, '.')+1:]
+	last := strings.ToLower(c.Name[strings.LastIndexByte(c.Name, '.')+1:])
 	return last == "upgrade" || slices.ContainsFunc(administrativeVerbs, func(verb string) bool { return strings.HasPrefix(last, verb) })
+}
+
+func hasPrefixFold(s, prefix string) bool {
+	return strings.EqualFold(s[:min(len(s), len(prefix))], prefix)
+}
+
+// Calls notes that a procedure is about to run, or is refused. An administrative one that the statement does not name,
+// because it runs within apoc.cypher.run or the like, is recorded now, by the server that runs it. Any goroutine of the
+// statement may call it.
+func (t *Transaction) Calls(procedure string, refused error) {
+	if !administrative(exec.Call{Name: procedure}) {
+		return
+	}
+	s := t.Statement()
+	if s == nil || s.prepared == nil ||
+		slices.ContainsFunc(s.prepared.Calls(), func(c exec.Call) bool { return strings.EqualFold(c.Name, procedure) }) {
+		return
+	}
+	if last := s.nestedCall.Swap(new(procedure)); last != nil && *last == procedure { // not for each row
+		return
+	}
+	e := securitylog.Event{Actor: t.actor(), Kind: securitylog.Command, Outcome: securitylog.Unknown, Database: t.request.Database}
+	e.Message, e.Parameters = commandText(s.text, nil, s.params)
+	if e.Message = procedure + " within " + e.Message; refused != nil {
+		e.Outcome, e.Code = securitylog.Failure, failure.Of(refused).Code
+	}
+	t.tracker.Security.Record(e)
 }
 
 // audited reports whether the statement belongs in the security log, and whether a rollback undoes it.

@@ -22,6 +22,8 @@ type Statement struct {
 
 	took     atomic.Int64 // nanoseconds; 0 until it has ended
 	progress atomic.Pointer[func() string]
+
+	nestedCall atomic.Pointer[string] // the procedure that Transaction.Calls has recorded last
 }
 
 // Start begins the record of a statement of t.

@@ -26,7 +26,7 @@ var (
 	_ exec.Constituents = (*host)(nil)
 )
 
-func (h *host) MayCall(p *exec.Procedure) error  { return h.scope.Grants.MayCall(p) }
+func (h *host) MayCall(p *exec.Procedure) error  { return h.scope.MayCall(p) }
 func (h *host) MayExecute(function string) error { return h.scope.Grants.MayExecute(function) }
 func (*host) Heed(bool)                          {}
 func (*host) Share() exec.Graph                  { return nil }

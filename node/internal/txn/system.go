@@ -87,7 +87,7 @@ func (t *System) Bookmark() string {
 // systemHost is the exec.Host of a statement without a graph.
 type systemHost struct{ scope *Scope }
 
-func (h systemHost) MayCall(p *exec.Procedure) error  { return h.scope.Grants.MayCall(p) }
+func (h systemHost) MayCall(p *exec.Procedure) error  { return h.scope.MayCall(p) }
 func (h systemHost) MayExecute(function string) error { return h.scope.Grants.MayExecute(function) }
 func (systemHost) Heed(bool)                          {}
 func (systemHost) Share() exec.Graph                  { return nil }

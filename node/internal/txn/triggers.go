@@ -98,7 +98,7 @@ func (h *host) MayCall(p *exec.Procedure) error {
 	if p.Batches && slices.Contains(jobProcedures, p.Name) && trigger.Within(h.Context) {
 		return status.New(status.ArgumentError, "22N04", "A trigger cannot start a background job. Use the phase 'afterAsync'.")
 	}
-	return h.Grants.MayCall(p)
+	return h.Scope.MayCall(p)
 }
 
 // triggerHost is the exec.Host of a before trigger, which can do nothing outside its attempt.
@@ -111,7 +111,7 @@ func (h triggerHost) MayCall(p *exec.Procedure) error {
 	if p.Batches || p.Admin {
 		return trigger.ErrSeparateCommit
 	}
-	return h.scope.Grants.MayCall(p)
+	return h.scope.MayCall(p)
 }
 
 func (h triggerHost) MayExecute(function string) error { return h.scope.Grants.MayExecute(function) }

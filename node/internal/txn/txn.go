@@ -117,3 +117,10 @@ func (s *Scope) execute(stmt Statement, g exec.Graph, host exec.Host, now time.T
 
 // unseen takes rows that nobody asked for.
 func unseen([]graph.Value) error { return nil }
+
+// MayCall refuses a procedure that the user may not execute, and tells the security log of the attempt.
+func (s *Scope) MayCall(p *exec.Procedure) error {
+	err := s.Grants.MayCall(p)
+	s.Activity.Calls(p.Name, err)
+	return err
+}
