@@ -52,6 +52,9 @@ func (g *Group) setTimeouts(role int32) {
 	// Heartbeats come up to a fifth of their timeout apart, and a leader without one for
 	// its lease, which cannot be changed, gives up.
 	c.HeartbeatTimeout, c.ElectionTimeout = min(timeout, g.elector.lease*7/2), timeout
+	if g.raft.State() == raft.Leader { // on an overloaded server the rest of the lease goes by waiting for a processor
+		c.HeartbeatTimeout = min(c.HeartbeatTimeout, heartbeatTimeout(g.elector.roundTrip()))
+	}
 	switch role {
 	case restingLeader:
 		c.HeartbeatTimeout = max(c.HeartbeatTimeout, g.elector.lease*5/2)

@@ -15,7 +15,8 @@
 // answers (pipeline.go). A message costs one write, and wakes nobody but who waits
 // for it. What raft is to hear later waits in elector (election.go). Heartbeats of all
 // groups to a server go together (heartbeats.go), and messages without news are not
-// sent, and idle groups rest (rest.go), so that many of them cost little.
+// sent, and idle groups rest (rest.go), so that many of them cost little. Their elections
+// take turns (campaigns.go).
 //
 // With few clients a leader sends entries before they are on its own disk, and
 // holds everything that follows from them back until they are (ahead.go). The last

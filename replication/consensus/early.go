@@ -29,7 +29,7 @@ func (e *early) last(term uint64) uint64 {
 
 // wrote is told of entries that this leader has on disk now.
 func (g *Group) wrote(es []*raft.Log) {
-	if !distant(g.elector.distance()) || !commands(es) { // changes of the members may need another majority
+	if !distant(g.elector.roundTrip()) || !commands(es) { // changes of the members may need another majority
 		return
 	}
 	last := replication.Position{Term: es[len(es)-1].Term, Index: es[len(es)-1].Index}

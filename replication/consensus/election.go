@@ -38,6 +38,7 @@ type elector struct {
 	group      string
 	self       string
 	abstain    func(server string) bool  // see Config.Abstain
+	urgent     bool                      // see Config.Urgent
 	rtt        atomic.Int64              // the longest round trip between members
 	lease      time.Duration             // how long raft lets a leader go on without an answer
 	raft       atomic.Pointer[raft.Raft] // nil until raft runs
@@ -49,7 +50,7 @@ type elector struct {
 	yieldsUntil atomic.Pointer[time.Time] // see BootstrapLedBy
 
 	mu   sync.Mutex
-	mine raft.RequestPreVoteRequest // the last one this member sent
+	mine map[raft.ServerID]raft.RequestPreVoteRequest // the last one this member sent to each
 }
 
 // messenger is what raft wants of a transport.
@@ -63,11 +64,21 @@ func newElector(m messenger, cfg Config) *elector {
 	e := &elector{messenger: m, heartbeats: cfg.Heartbeats, group: cfg.Group, self: cfg.Server, lease: leaseOf(cfg.RTT), done: make(chan struct{})}
 	e.rtt.Store(int64(cfg.RTT))
 	e.abstain, e.rest = cfg.Abstain, &rest{end: func() {}}
+	e.urgent, e.mine = cfg.Urgent, map[raft.ServerID]raft.RequestPreVoteRequest{}
 	return e
 }
 
-// distance gives the longest round trip between members.
-func (e *elector) distance() time.Duration { return time.Duration(e.rtt.Load()) }
+// roundTrip gives the longest round trip between members.
+func (e *elector) roundTrip() time.Duration { return time.Duration(e.rtt.Load()) }
+
+// distance gives the round trip that timeouts allow for, which includes the queues of an overloaded server.
+func (e *elector) distance() time.Duration {
+	rtt := e.roundTrip()
+	if e.heartbeats.overloaded() {
+		return max(rtt, overloadDelay)
+	}
+	return rtt
+}
 
 // SetHeartbeatHandler does nothing: heartbeats queue with all other messages.
 func (*elector) SetHeartbeatHandler(func(raft.RPC)) {}
@@ -80,8 +91,12 @@ func (e *elector) RequestPreVote(id raft.ServerID, target raft.ServerAddress, q 
 	if e.yields(q.LastLogIndex) {
 		return errHeadStart
 	}
+	return e.campaign(id, target, q, answer)
+}
+
+func (e *elector) askPreVote(id raft.ServerID, target raft.ServerAddress, q *raft.RequestPreVoteRequest, answer *raft.RequestPreVoteResponse) error {
 	e.mu.Lock()
-	e.mine = *q
+	e.mine[id] = *q
 	e.mu.Unlock()
 	return e.messenger.RequestPreVote(id, target, q, answer)
 }
@@ -130,7 +145,8 @@ func (e *elector) untimely(r *raft.Raft, q *raft.RequestPreVoteRequest, contact 
 	case raft.Candidate:
 		e.mu.Lock()
 		defer e.mu.Unlock()
-		return e.mine.Term == q.Term && e.mine.LastLogTerm == q.LastLogTerm && e.mine.LastLogIndex == q.LastLogIndex && strings.Compare(e.self, string(q.ID)) < 0
+		mine := e.mine[raft.ServerID(q.ID)]
+		return mine.Term == q.Term && mine.LastLogTerm == q.LastLogTerm && mine.LastLogIndex == q.LastLogIndex && strings.Compare(e.self, string(q.ID)) < 0
 	}
 	return false
 }
@@ -205,7 +221,7 @@ func (g *Group) watchLeader() {
 			return
 		case <-look.C:
 			look.Reset(idle.UntilTick(distanceLook))
-			rtt := g.elector.distance()
+			rtt := g.elector.roundTrip()
 			if g.cfg.Distance != nil {
 				rtt = far.see(g.cfg.Distance(), time.Now())
 			}

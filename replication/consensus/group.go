@@ -58,6 +58,9 @@ type Config struct {
 	// ask it for a vote. It may block for a round trip; nil means never.
 	Abstain func(server string) bool
 
+	// Urgent exempts the elections of this group from the limit on those that a server holds at once.
+	Urgent bool
+
 	// Joining marks a new member whose state was loaded beforehand. Like an empty one it reports Copying until it votes.
 	Joining bool
 

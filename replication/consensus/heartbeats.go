@@ -8,6 +8,7 @@ import (
 	"maps"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -35,8 +36,11 @@ type Heartbeats struct {
 	wire   *wire
 	member func(group string) *Group
 
-	mu   sync.Mutex
-	next map[raft.ServerAddress]*heartbeatBatch
+	overloadedAt atomic.Pointer[time.Time] // see campaigns.go
+
+	mu      sync.Mutex
+	next    map[raft.ServerAddress]*heartbeatBatch
+	windows map[raft.ServerAddress]*window // of pre-votes; see campaigns.go
 }
 
 // heartbeatBatch is the next message to a server.
@@ -74,7 +78,7 @@ type (
 // ServeConn of the other ones; member gives this server's member of a group, or nil.
 func NewHeartbeats(network Network, server string, member func(group string) *Group, log *slog.Logger) *Heartbeats {
 	h := &Heartbeats{wire: newWire(network, server, libraryLog(log, "heartbeats")), member: member, next: map[raft.ServerAddress]*heartbeatBatch{}}
-	h.wire.reply = h.reply
+	h.wire.reply, h.windows = h.reply, map[raft.ServerAddress]*window{}
 	return h
 }
 

@@ -53,14 +53,24 @@ type countedConn struct {
 func (c countedConn) Write(b []byte) (int, error) { c.messages.Add(1); return c.Conn.Write(b) }
 
 // carriers starts three servers with members of several groups, on the disks that disk makes.
-func carriers(t *testing.T, together *atomic.Int64, groups int, disk func() vfs.FS) (all []*carrier) {
+func carriers(t *testing.T, together *atomic.Int64, groups int, disk func() vfs.FS) []*carrier {
+	return carriersOn(t, groups, disk, func(n Network, group string) Network {
+		if group == "heartbeats" {
+			return counted{n, together}
+		}
+		return n
+	})
+}
+
+// carriersOn is carriers with the network of each group, and of "heartbeats", wrapped.
+func carriersOn(t *testing.T, groups int, disk func() vfs.FS, wrap func(Network, string) Network) (all []*carrier) {
 	servers := []string{"a", "b", "c"}
 	net := transporttest.New(1)
 	for _, s := range servers {
 		h := net.Join(s, s)
 		t.Cleanup(func() { h.Close() })
 		c := &carrier{groups: map[string]*Group{}}
-		c.heartbeats = NewHeartbeats(counted{groupDial{h, "heartbeats"}, together}, s, func(group string) *Group { return c.groups[group] }, slog.New(slog.DiscardHandler))
+		c.heartbeats = NewHeartbeats(wrap(groupDial{h, "heartbeats"}, "heartbeats"), s, func(group string) *Group { return c.groups[group] }, slog.New(slog.DiscardHandler))
 		t.Cleanup(func() { c.heartbeats.Close() })
 		logs, err := OpenLogDB(LogConfig{Dir: "raft", FS: disk()})
 		if err != nil {
@@ -69,7 +79,7 @@ func carriers(t *testing.T, together *atomic.Int64, groups int, disk func() vfs.
 		t.Cleanup(func() { logs.Close() })
 		for i := range groups {
 			name := fmt.Sprint("group-", i)
-			g, err := Open(Config{Group: name, Server: s, Log: logs, Dir: t.TempDir(), Machine: &journal{}, Network: groupDial{h, name}, Heartbeats: c.heartbeats})
+			g, err := Open(Config{Group: name, Server: s, Log: logs, Dir: t.TempDir(), Machine: &journal{}, Network: wrap(groupDial{h, name}, name), Heartbeats: c.heartbeats})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -56,7 +56,7 @@ func (g *Group) restingRole() int32 {
 func (g *Group) endRest() {
 	g.reloading.Lock()
 	defer g.reloading.Unlock()
-	if g.rest.role.Load() != awake {
+	if g.rest.role.Load() != awake || g.cfg.Heartbeats.overloaded() {
 		g.setTimeouts(awake)
 	}
 }

@@ -80,7 +80,7 @@ func (n *Database) openSystemGroup(voters []string) error {
 		return n.Generations.MustAbstain(context.Background(), local.SystemGroup, server)
 	}
 	g, err := consensus.Open(consensus.Config{Ready: elected, Abstain: abstain, Group: local.SystemGroup, Server: n.ID, Log: n.Logs, Dir: n.Path("system", "snapshots"), Machine: n.Catalog, Network: n.Peers.RaftNetwork(local.SystemGroup), Heartbeats: n.Heartbeats, RTT: n.Peers.WorstRTT(), Distance: n.Peers.WorstRTT, Logger: n.Log,
-		LogBytes: logBytes, Frees: func([]byte) bool { return true }}) // see roomFor
+		Urgent: true, LogBytes: logBytes, Frees: func([]byte) bool { return true }}) // see roomFor
 	if err != nil {
 		return err
 	}
