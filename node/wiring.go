@@ -169,6 +169,7 @@ func (n *Node) wire() {
 			BoltAdvertised:  cfg.Bolt.Advertised,
 			HTTPAdvertised:  cfg.HTTP.Advertised,
 			HostsAllowed:    cfg.hostsAllowed,
+			MaxDatabases:    func() int { return n.now().MaxDatabases },
 			NoAuth:          cfg.NoAuth,
 			OpenStatus:      cfg.OpenStatus,
 			OriginAllowed:   cfg.originAllowed,

@@ -26,7 +26,7 @@ func (e *System) checkComposites() error {
 }
 
 // restoreComposites returns the commands that add the composites whose names are free in s, and the state after them.
-func (e *System) restoreComposites(s *catalog.State) ([]catalog.Command, *catalog.State, []string, error) {
+func (e *System) restoreComposites(s *catalog.State, limit int) ([]catalog.Command, *catalog.State, []string, error) {
 	var all []catalog.Command
 	var skipped []string
 	for _, c := range e.Composites {
@@ -44,6 +44,9 @@ func (e *System) restoreComposites(s *catalog.State) ([]catalog.Command, *catalo
 		}
 		if old, ok := s.Composite(c.Name); ok {
 			c.ID = old.ID // sessions on it go on
+		} else if len(s.Databases)+len(s.Composites) >= limit {
+			skipped = append(skipped, fmt.Sprintf("composite database %s: dbms.max_databases (%d) is reached", c.Name, limit))
+			continue
 		}
 		put := catalog.Command{PutComposite: &c}
 		var err error

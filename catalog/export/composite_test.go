@@ -29,6 +29,16 @@ func TestCompositesAreRestored(t *testing.T) {
 			t.Errorf("beside database %s: restored %+v, skipped %v (%v)", name, got, skipped, err)
 		}
 	}
+	for room := range 2 {
+		bare := &catalog.State{Databases: s.Databases, Users: s.Users}
+		_, skipped, err := Of(s).RestoreWithin(bare, len(s.Databases)+room)
+		if refused := strings.Contains(strings.Join(skipped, ""), "max_databases"); err != nil || refused != (room == 0) {
+			t.Errorf("with room for %d: skipped %v (%v)", room, skipped, err)
+		}
+	}
+	if _, skipped, err := Of(s).RestoreWithin(s, 1); err != nil || len(skipped) > 0 {
+		t.Errorf("over the existing composite: skipped %v (%v)", skipped, err)
+	}
 	for _, edit := range [][2]string{{`"id":"c1"`, `"id":""`}, {`"composite":"mall"`, `"composite":"other"`}} {
 		if _, err := Decode([]byte(strings.Replace(string(pinned), edit[0], edit[1], 1))); err == nil {
 			t.Errorf("%s is accepted", edit[1])

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"regexp"
 	"slices"
 
@@ -139,6 +140,11 @@ func Decode(data []byte) (*System, error) {
 // state s, replacing those of the same name. Whatever refers to a database that s lacks, or conflicts with a name in s,
 // is left out and described in skipped.
 func (e *System) Restore(s *catalog.State) (c catalog.Command, skipped []string, err error) {
+	return e.RestoreWithin(s, math.MaxInt)
+}
+
+// RestoreWithin is Restore that also leaves out the composites that would make more than maxDatabases databases.
+func (e *System) RestoreWithin(s *catalog.State, maxDatabases int) (c catalog.Command, skipped []string, err error) {
 	users := maps.Clone(s.Users)
 	for _, u := range e.Users {
 		users[u.Name] = u
@@ -146,7 +152,7 @@ func (e *System) Restore(s *catalog.State) (c catalog.Command, skipped []string,
 	if !slices.ContainsFunc(sorted(users), isActiveAdmin) {
 		return c, nil, errors.New("the restore would leave no active user with the role admin")
 	}
-	if c.All, s, skipped, err = e.restoreComposites(s); err != nil {
+	if c.All, s, skipped, err = e.restoreComposites(s, maxDatabases); err != nil {
 		return c, nil, err
 	}
 	first := catalog.Command{PutRoles: e.Roles, PutUsers: e.Users, Allocation: &e.Allocation}

@@ -75,6 +75,7 @@ type Config struct {
 	BoltAdvertised  string
 	HTTPAdvertised  string
 	HostsAllowed    func() []string
+	MaxDatabases    func() int
 	NoAuth          bool
 	OpenStatus      bool
 	OriginAllowed   func() string

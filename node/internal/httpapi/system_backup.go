@@ -115,7 +115,7 @@ func (n *Server) restoreSystem(w http.ResponseWriter, r *http.Request) {
 	for r.Context().Err() == nil {
 		n.System.CatchUp(r.Context())
 		state, basis := n.Catalog.Basis()
-		command, skipped, err := system.Restore(state)
+		command, skipped, err := system.RestoreWithin(state, n.Config.MaxDatabases())
 		if err != nil {
 			http.Error(w, err.Error(), http.StatusConflict)
 			return
