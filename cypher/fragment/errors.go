@@ -1,15 +1,40 @@
 package fragment
 
-import "graticule/status"
+import (
+	"slices"
+	"strings"
+
+	"graticule/status"
+)
+
+func needsUse(gql, text string) *status.Error {
+	return status.New(status.UnsupportedOperation, gql, "%s Name a constituent with USE.", text).Explained(text)
+}
 
 func graphAccess() *status.Error {
-	const text = "Graph access operations are not supported on composite databases."
-	return status.New(status.UnsupportedOperation, "42NA1", text+" Name a constituent with USE.").Explained(text)
+	return needsUse("42NA1", "Graph access operations are not supported on composite databases.")
 }
 
 func schemaAccess() *status.Error {
-	const text = "Schema operations are not supported on composite databases."
-	return status.New(status.UnsupportedOperation, "42NA3", text+" Name a constituent with USE.").Explained(text)
+	return needsUse("42NA3", "Schema operations are not supported on composite databases.")
+}
+
+// procedureAccess refuses a procedure, named in lower case, by what it would need of a database.
+func procedureAccess(name string) *status.Error {
+	among := func(prefixes ...string) bool {
+		return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
+	}
+	switch {
+	case among("gds."):
+		return needsUse("42NA0", "Query contains operations that must be executed on the constituent.")
+	case among("db.cdc.", "cdc.", "db.checkpoint", "db.clearquerycaches", "db.prepareforreplanning"):
+		return needsUse("42NA2", "Database operations are not supported on composite databases.")
+	case among("db.awaitindex", "db.resample", "db.index.vector.create", "apoc.schema."):
+		return schemaAccess()
+	case among("apoc.periodic."):
+		return needsUse("42NA4", "Transaction operations are not supported on composite databases.")
+	}
+	return graphAccess()
 }
 
 func noProfile() *status.Error {

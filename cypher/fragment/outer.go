@@ -38,8 +38,8 @@ func (c *cutter) outerClause(cl ast.Clause) {
 				return
 			}
 		}
-		if c.cfg.ProcedureNeedsGraph(strings.ToLower(cl.Name.Value)) {
-			c.refuse(cl, graphAccess())
+		if name := strings.ToLower(cl.Name.Value); c.cfg.ProcedureNeedsGraph(name) {
+			c.refuse(cl, procedureAccess(name))
 		}
 	}
 }
