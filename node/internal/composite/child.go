@@ -17,6 +17,8 @@ type Server interface {
 	Begin(context.Context, *catalog.Database, Options) (Child, error)
 	// Locate describes the server that a transaction on the database would run on.
 	Locate(db *catalog.Database, readOnly bool) string
+	// Region is that of this server.
+	Region() string
 	// EmptyStore holds the graph of the outer scope.
 	EmptyStore() (*graphstore.Store, error)
 }

@@ -1,6 +1,7 @@
 package composite
 
 import (
+	"slices"
 	"strings"
 
 	"graticule/catalog"
@@ -63,6 +64,17 @@ func (d *Directory) Databases() []*catalog.Database {
 		all = append(all, c.database)
 	}
 	return all
+}
+
+// allows reports whether all that a statement may read can be stored in a region.
+func (d *Directory) allows(cut *fragment.Statement, region string) bool {
+	excludes := func(a *alias) bool { return a != nil && !a.target.database.Policy.Allows(region) }
+	for _, f := range cut.Parts {
+		if f.Graph.Lookup != fragment.Direct {
+			return !slices.ContainsFunc(d.aliases, excludes)
+		}
+	}
+	return !slices.ContainsFunc(cut.Names, func(name string) bool { return excludes(d.byName[strings.ToLower(name)]) })
 }
 
 func (d *Directory) find(lookup fragment.Lookup, key string) (*constituent, error) {

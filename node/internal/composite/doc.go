@@ -6,5 +6,5 @@
 // of its own, which fetches ahead into a bounded buffer (stream.go).
 //
 // A Transaction belongs to the goroutine of its client. A child serves one caller at a time, the one that holds its
-// turn. Locks are taken in the order: a child's turn, stream.mu, ledger.mu.
+// turn. Locks are taken in the order: a child's turn, stream.mu, then ledger.mu or that of admission.
 package composite

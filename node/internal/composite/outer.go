@@ -21,6 +21,7 @@ func (h *host) runOuter() (txn.Result, error) {
 			return nil, status.InVersion(s.Version(), err)
 		}
 	}
+	s.InMemory = !h.directory.allows(s.Cut(), h.server.Region())
 	rows, err := h.system.RunWith(s, h)
 	if err != nil {
 		return nil, err

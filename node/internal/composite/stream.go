@@ -7,6 +7,7 @@ import (
 	"graticule/cypher/exec"
 	"graticule/cypher/fragment"
 	"graticule/graph"
+	"graticule/node/internal/admission"
 	"graticule/node/internal/proxy"
 	"graticule/status"
 )
@@ -176,6 +177,9 @@ func (s *stream) Next() ([]graph.Value, error) {
 func (s *stream) take() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if ticket, ok := s.host.statement.Scheduler.(*admission.Ticket); ok && len(s.buffer) == 0 && !s.ended {
+		ticket.Pause() // the fragment may need the slot of the outer scope
+	}
 	for len(s.buffer) == 0 && !s.ended && !s.closed {
 		s.starved = true
 		s.changed.Broadcast()

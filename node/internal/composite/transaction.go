@@ -44,6 +44,9 @@ func (t *Transaction) Run(s txn.Statement) (txn.Result, error) {
 	return h.runOuter()
 }
 
+// MayHoldLocks reports whether a statement has begun to write.
+func (t *Transaction) MayHoldLocks() bool { return t.writer.Load() != nil }
+
 // child returns the transaction on a constituent. options apply if there is none yet.
 func (t *Transaction) child(c *constituent, options Options, writes bool) (*child, error) {
 	writer := t.writer.Load()

@@ -23,19 +23,37 @@ func (r *result) runLocal() (txn.Result, error) {
 	if t.session.trigger { // the statement that fired it may hold the last slot
 		return t.local.Run(*s)
 	}
+	if err := r.admit(t.local.MayHoldLocks()); err != nil {
+		return nil, err
+	}
+	return t.local.Run(*s)
+}
+
+// runComposite starts a statement on a composite database. Its outer scope is admitted here, and each fragment where
+// it runs.
+func (r *result) runComposite() (txn.Result, error) {
+	t, s := r.tx, &r.statement
+	if s.Cut().Whole == nil && s.Command() == nil && !s.ServerScoped() {
+		if err := r.admit(t.composite.MayHoldLocks()); err != nil {
+			return nil, err
+		}
+	}
+	return t.composite.Run(*s)
+}
+
+// admit gives the statement its ticket, and waits if it is known to be heavy.
+func (r *result) admit(holdsLocks bool) error {
+	t, s := r.tx, &r.statement
 	r.ticket = admission.Ticket{}
 	s.Scheduler = &r.ticket
 	err := r.ticket.Admit(t.scope.Context, &t.session.m.Admission, admission.Request{
 		Database: t.Database(), Text: s.Text, Observer: &t.record, Alone: r.memoryReruns > 0,
-		HoldsLocks: t.local.MayHoldLocks(), TakesLocks: s.Updates() || s.Batches(),
+		HoldsLocks: holdsLocks, TakesLocks: s.Updates() || s.Batches(),
 	})
 	if err == nil && r.ticket.Heavy() { // the database may have been dropped meanwhile
 		err = t.usable()
 	}
-	if err != nil {
-		return nil, err
-	}
-	return t.local.Run(*s)
+	return err
 }
 
 // crowdedOut reports whether a statement failed for lack of the memory that others hold, and has had no effect.
@@ -44,7 +62,7 @@ func (r *result) crowdedOut(err error) bool {
 	if err == nil || s.Scheduler == nil || r.fetched || r.finished || r.memoryReruns == memoryRerunsMax || !exec.SharedMemoryShort(err) {
 		return false
 	}
-	repeatable := !s.Batches() && len(s.Calls()) == 0 && len(s.Shown()) == 0 &&
+	repeatable := t.local != nil && !s.Batches() && len(s.Calls()) == 0 && len(s.Shown()) == 0 &&
 		(t.scope.Mode == txn.AutoCommit || !t.local.MayHoldLocks())
 	sent := r.rows != nil && r.buffered == nil && r.rows.Rows() > 0
 	return repeatable && !sent && r.ticket.Crowded()

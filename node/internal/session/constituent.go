@@ -25,6 +25,8 @@ func (t *transaction) constituents() constituents {
 	return constituents{t, &session{m: s.m, client: s.client, principal: s.principal, strict: s.strict, pinned: s.pinned}}
 }
 
+func (c constituents) Region() string { return c.session.m.Config.Region }
+
 func (c constituents) EmptyStore() (*graphstore.Store, error) { return c.session.m.emptyStore() }
 
 func (c constituents) Begin(ctx context.Context, db *catalog.Database, o composite.Options) (composite.Child, error) {

@@ -81,7 +81,7 @@ func (r *result) dispatch() (txn.Result, error) {
 		return t.system.Run(s)
 	}
 	if t.composite != nil {
-		return t.composite.Run(s)
+		return r.runComposite()
 	}
 	needs := gds.NeedsOf(s.Calls(), s.Params)
 	r.statement.Linearizable = needs.Projects

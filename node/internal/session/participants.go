@@ -47,6 +47,10 @@ func (p *participants) here() txn.Transaction {
 	return &p.system
 }
 
+func (p *participants) mayHoldLocks() bool {
+	return p.local != nil && p.local.MayHoldLocks() || p.composite != nil && p.composite.MayHoldLocks()
+}
+
 func (p *participants) commit() error {
 	if err := p.system.Commit(); err != nil {
 		return err

@@ -121,7 +121,7 @@ func (r *result) Fetch(ctx context.Context, limit int64, emit func([]graph.Value
 	if r.finished && !r.hasCommittedRows() {
 		return false, nil
 	}
-	if t := r.tx; t.scope.Mode != txn.AutoCommit && t.local != nil && t.local.MayHoldLocks() { // of later statements too
+	if t := r.tx; t.scope.Mode != txn.AutoCommit && t.mayHoldLocks() { // of later statements too
 		r.ticket.HoldsLocks()
 	}
 	var more bool

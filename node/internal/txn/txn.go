@@ -57,6 +57,8 @@ type Statement struct {
 	// Linearizable makes a snapshot taken for it hold all acknowledged writes, in either access mode.
 	Linearizable bool
 	Scheduler    exec.Scheduler // may be nil
+	// InMemory keeps its rows out of temporary files.
+	InMemory bool
 	// Prefetch, unless 0, is the limit of a first Fetch that follows at once. Remote sends it with the statement.
 	Prefetch int64
 }
@@ -112,6 +114,9 @@ func (s *Scope) execute(stmt Statement, g exec.Graph, host exec.Host, now time.T
 	env.Statement, env.Transaction = now.UTC(), s.Activity.Started().UTC()
 	env.Database, env.DatabaseID = s.Database.Name, s.Database.ID
 	env.Account, env.Disk, env.Scheduler = &s.Memory, s.Disk, stmt.Scheduler
+	if stmt.InMemory {
+		env.Disk = nil
+	}
 	return stmt.Execute(s.Context, env)
 }
 
