@@ -46,21 +46,22 @@ func run(ctx context.Context, out io.Writer, bucket string, wait time.Duration) 
 	var shown []progress
 	for {
 		servers, err := read(ctx, bucket)
-		if err != nil {
+		if err != nil && shown == nil { // a later failure may pass: an apply deletes scripts, and networks fail
 			return err
 		}
-		if !slices.Equal(servers, shown) {
+		if err == nil && !slices.Equal(servers, shown) {
 			if err := show(out, servers); err != nil {
 				return err
 			}
 			shown = servers
 		}
-		waiting := slices.DeleteFunc(slices.Clone(servers), func(p progress) bool { return p.waitsFor == "" })
-		if len(waiting) == 0 {
+		if err != nil {
+			_, _ = fmt.Fprintln(out, "cannot read the bucket:", err)
+		} else if err = unfinished(servers); err == nil {
 			return nil
 		}
 		if !time.Now().Before(deadline) {
-			return fmt.Errorf("the rollout has not ended on %d of %d servers", len(waiting), len(servers))
+			return err
 		}
 		select {
 		case <-ctx.Done():
@@ -68,6 +69,13 @@ func run(ctx context.Context, out io.Writer, bucket string, wait time.Duration) 
 		case <-time.After(min(pollInterval, time.Until(deadline))):
 		}
 	}
+}
+
+func unfinished(servers []progress) error {
+	if waiting := slices.DeleteFunc(slices.Clone(servers), func(p progress) bool { return p.waitsFor == "" }); len(waiting) > 0 {
+		return fmt.Errorf("the rollout has not ended on %d of %d servers", len(waiting), len(servers))
+	}
+	return nil
 }
 
 func read(ctx context.Context, bucket string) ([]progress, error) {

@@ -2,11 +2,15 @@ package rollout
 
 import (
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/fstest"
+	"testing/synctest"
+	"time"
 	"unicode"
 )
 
@@ -37,6 +41,31 @@ func TestTheRolloutEndsWhenAllHaveCarriedOutTheirScript(t *testing.T) {
 			t.Errorf("want %q, got %s(%v)", want, &out, err)
 		}
 	}
+}
+
+func TestWaitingOutlastsAnUnreadableBucket(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		bucket := t.TempDir()
+		write := func(files fstest.MapFS) {
+			if err := errors.Join(os.RemoveAll(bucket), os.CopyFS(bucket, files)); err != nil {
+				t.Error(err)
+			}
+		}
+		files := fstest.MapFS{"servers/a.sh": {}}
+		write(files)
+		go func() {
+			time.Sleep(pollInterval / 2)
+			write(nil)
+			time.Sleep(pollInterval)
+			files["status/a"] = &fstest.MapFile{Data: fmt.Appendf(nil, "script=%x\n", sha256.Sum256(nil))}
+			write(files)
+		}()
+		var out strings.Builder
+		if err := run(t.Context(), &out, bucket, time.Minute); err != nil || !strings.Contains(out.String(), "cannot read") {
+			t.Errorf("%s(%v)", &out, err)
+		}
+		time.Sleep(pollInterval)
+	})
 }
 
 func TestADeadMachineIsDoneOnceItIsDropped(t *testing.T) {
