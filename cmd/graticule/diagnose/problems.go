@@ -16,6 +16,7 @@ const (
 	expiryWarning = 14 * 24 * time.Hour
 	backupAgeMax  = 48 * time.Hour
 	lagSecondsMax = 10
+	standbyLagMax = 60 // seconds
 	freeBytesMin  = 2e9
 	skewMax       = 5 * time.Second
 	recentErrors  = time.Hour
@@ -46,6 +47,7 @@ func problems(c *cluster) []problem {
 	for _, s := range c.servers {
 		f.server(s, c.taken)
 		f.metrics(s)
+		f.archives(s)
 	}
 	for _, gap := range c.gaps {
 		f.add(warning, "Run this as a user with the admin role.", "the archive lacks %s", gap)
@@ -106,12 +108,13 @@ func (f *findings) databases(c *cluster) {
 }
 
 func (f *findings) backups(c *cluster) {
-	newest := map[string]time.Time{}
+	newest, archived := map[string]time.Time{}, map[string]bool{}
 	for _, s := range c.servers {
 		for _, m := range s.metrics {
 			if at := time.Unix(int64(m.value), 0); m.name == "backup_timestamp_seconds" && at.After(newest[m.database]) {
 				newest[m.database] = at
 			}
+			archived[m.database] = archived[m.database] || m.name == "archive_restorable" && m.value == 1
 		}
 	}
 	// Servers forget backups when they restart, so their absence tells something only after all have run long enough.
@@ -124,7 +127,8 @@ func (f *findings) backups(c *cluster) {
 			continue
 		}
 		at, reported := newest[name]
-		if (reported || known && name != "system") && row.Text("requestedStatus") == "online" && c.taken.Sub(at) > backupAgeMax {
+		expected := known && name != "system" && !archived[name] && row.Text("type") != "replica"
+		if (reported || expected) && row.Text("requestedStatus") == "online" && c.taken.Sub(at) > backupAgeMax {
 			f.add(warning, "Run `graticule backup --all`, and schedule it or repair its job.",
 				"database %s has not been backed up for two days", name)
 		}
@@ -189,5 +193,20 @@ func (f *findings) metrics(s *server) {
 	if limit := values["transaction_memory_limit_bytes"]; limit > 0 && values["transaction_memory_bytes"] > 0.9*limit {
 		f.add(warning, "Look for large transactions in SHOW TRANSACTIONS, and split them with CALL { … } IN TRANSACTIONS.",
 			"transactions on server %s use over 90%% of their memory", s.name)
+	}
+}
+
+func (f *findings) archives(s *server) {
+	for _, m := range s.metrics {
+		switch {
+		case m.name == "archive_failing" && m.value == 1:
+			f.add(critical, "Read the error in dbms.archive.status(). Once the log passes db.archive.log_limit, the archive gets a gap.",
+				"the archive of database %s cannot be written", m.database)
+		case m.name == "archive_gaps" && m.value > 0:
+			f.add(warning, "dbms.archive.status() lists what cannot be restored. A standby that meets a gap must be created anew.",
+				"the archive of database %s has gaps", m.database)
+		case m.name == "standby_lag_seconds" && m.value > standbyLagMax:
+			f.add(warning, "Read the error in dbms.archive.standbys().", "the standby %s is behind its archive", m.database)
+		}
 	}
 }

@@ -41,6 +41,9 @@ func TestEachFaultGivesOneProblem(t *testing.T) {
 		"survival goal":         func(c *cluster) { c.tables["survivability"] = []httpclient.Row{{"satisfied": false}} },
 		"disk is full":          metric("graticule_disk_full 1\ngraticule_disk_free_bytes 1e+06\n"),
 		"of orders on server a": metric(`graticule_replication_lag_seconds{database="orders"} 60` + "\n"),
+		"cannot be written":     metric(`graticule_archive_failing{database="orders"} 1` + "\n"),
+		"has gaps":              metric(`graticule_archive_gaps{database="orders"} 2` + "\n"),
+		"behind its archive":    metric(`graticule_standby_lag_seconds{database="orders"} 600` + "\n"),
 		"orders has not been":   metric(`graticule_backup_timestamp_seconds{database="orders"} 1.7e+09` + "\n"),
 	} {
 		c := healthy()
@@ -48,6 +51,15 @@ func TestEachFaultGivesOneProblem(t *testing.T) {
 		if found := problems(c); len(found) != 1 || !strings.Contains(found[0].text, want) || found[0].remedy == "" {
 			t.Errorf("want %q, got %v", want, found)
 		}
+	}
+}
+
+func TestAnArchiveCountsAsABackup(t *testing.T) {
+	c := healthy()
+	c.servers[0].report.Started = c.taken.AddDate(0, 0, -3)
+	c.servers[0].metrics = parseMetrics(`graticule_archive_restorable{database="orders"} 1` + "\n")
+	if found := problems(c); len(found) > 0 {
+		t.Error(found)
 	}
 }
 

@@ -28,8 +28,8 @@ type Report struct {
 
 var (
 	secretName = regexp.MustCompile(`(?i)(secret|password|token|credentials?|headers)$`)
-	// secretValue matches a URL with a user part or a query.
-	secretValue = regexp.MustCompile(`://.*[@?]`)
+	// secretValue matches a URL with a user part or a query, and parameters such as client_secret=….
+	secretValue = regexp.MustCompile(`://.*[@?]|(?i:secret)\s*=`)
 )
 
 // Setting returns the value of a setting as a Report may show it.
