@@ -96,6 +96,28 @@ func (c *client) exec(ctx context.Context, database string, params parameters, s
 	return err
 }
 
+// administer is exec on system. It adds to notes how far a restore got, and whether an archive is behind.
+func (c *client) administer(ctx context.Context, notes *[]string, params parameters, statements ...string) error {
+	return c.transact(ctx, systemDatabase, func(tx neo4j.ManagedTransaction) error {
+		for _, statement := range statements {
+			result, err := tx.Run(ctx, "CYPHER 5 "+statement, params)
+			if err != nil {
+				return err
+			}
+			summary, err := result.Consume(ctx)
+			if err != nil {
+				return err
+			}
+			for _, n := range summary.Notifications() {
+				if strings.HasSuffix(n.Code(), ".DatabaseRestored") || strings.HasSuffix(n.Code(), ".ArchiveBehind") {
+					*notes = append(*notes, n.Description())
+				}
+			}
+		}
+		return nil
+	})
+}
+
 // find returns the first row of a statement about $name, or errNotFound.
 func (c *client) find(ctx context.Context, database, statement, name string) (row, error) {
 	rows, err := c.query(ctx, database, parameters{"name": name}, statement)

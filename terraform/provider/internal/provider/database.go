@@ -1,9 +1,11 @@
 package provider
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"reflect"
 	"strings"
 
@@ -18,7 +20,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/types"
 )
 
-var errProtected = errors.New("deletion_protection is on: set it to false and apply before destroying or renaming the database")
+var errProtected = errors.New("deletion_protection is on: set it to false and apply before destroying, renaming or replacing the database")
 
 type database struct {
 	Name                 string           `tfsdk:"name"`
@@ -30,11 +32,16 @@ type database struct {
 	ReadOnly             bool             `tfsdk:"read_only"`
 	Enrichment           *string          `tfsdk:"tx_log_enrichment"`
 	SeedURI              *string          `tfsdk:"seed_uri"`
+	SeedUntil            *string          `tfsdk:"seed_restore_until"`
 	Protected            bool             `tfsdk:"deletion_protection"`
+	archive
+	standby
+
+	notes []string
 }
 
 func (*database) schema() schema.Schema {
-	return schema.Schema{Description: "A database and its topology.", Attributes: map[string]schema.Attribute{
+	attributes := map[string]schema.Attribute{
 		"name": immutableString("Name of the database.", lowerCase),
 		"primaries": schema.Int64Attribute{
 			Required: true, Description: "Replicas that vote.", Validators: []validator.Int64{int64validator.Between(1, 11)},
@@ -56,23 +63,50 @@ func (*database) schema() schema.Schema {
 			Validators: []validator.String{stringvalidator.OneOf("OFF", "DIFF", "FULL")},
 		},
 		"seed_uri": schema.StringAttribute{
-			Optional: true, Sensitive: true, Description: "A backup to start from. Used only at creation.",
+			Optional: true, Sensitive: true, Description: "A backup or an archive to start from. Used only at creation.",
 		},
-	}}
+		"seed_restore_until": schema.StringAttribute{
+			Optional: true, Description: "The time (RFC 3339) or transaction id before which the restore of an archive stops.",
+			Validators: []validator.String{stringvalidator.AlsoRequires(path.MatchRoot("seed_uri"))},
+		},
+	}
+	maps.Copy(attributes, archiveAttributes())
+	maps.Copy(attributes, standbyAttributes())
+	return schema.Schema{Description: "A database and its topology.", Attributes: attributes}
 }
+
+func (d *database) warnings() []string { return d.notes }
 
 // checkPlan refuses at plan time. During the apply, the database's constraints and grants would already be gone.
 func (d *database) checkPlan(ctx context.Context, req resource.ModifyPlanRequest) diag.Diagnostics {
-	if req.State.Raw.IsNull() {
-		return nil
+	var diags diag.Diagnostics
+	planned := func(attribute string) (value types.String) {
+		if !req.Plan.Raw.IsNull() {
+			diags.Append(req.Plan.GetAttribute(ctx, path.Root(attribute), &value)...)
+		}
+		return value
 	}
-	diags := req.State.Get(ctx, d)
-	var name types.String
-	if !req.Plan.Raw.IsNull() {
-		diags.Append(req.Plan.GetAttribute(ctx, path.Root("name"), &name)...)
+	name, pull, promote := planned("name"), planned("pull_uri"), planned("promote")
+	seed, until := planned("seed_uri"), planned("seed_restore_until")
+	exists := !req.State.Raw.IsNull()
+	if exists {
+		diags.Append(req.State.Get(ctx, d)...)
 	}
-	if d.Protected && name.ValueString() != d.Name {
+	replaced := name.ValueString() != d.Name || followsAnother(types.StringPointerValue(d.PullURI), pull)
+	if exists && replaced && d.Protected {
 		diags.AddError("Database "+d.Name+" is protected", errProtected.Error())
+	}
+	if location := planned("archive_uri"); replaced && d.ArchiveURI != nil && sameLocation(*d.ArchiveURI, location.ValueString()) {
+		diags.AddError("Database "+d.Name+" would be replaced", "A location holds one history, so it needs a new archive_uri.")
+	}
+	kept := exists && !replaced
+	if err := d.standby.checkPlan(kept, pull, promote); err != nil && !req.Plan.Raw.IsNull() {
+		diags.AddError("Invalid change of the replica database "+name.ValueString(), err.Error())
+	}
+	reseeded := !seed.Equal(types.StringPointerValue(d.SeedURI)) || !until.Equal(types.StringPointerValue(d.SeedUntil))
+	if kept && reseeded && !seed.IsNull() {
+		diags.AddWarning("Database "+d.Name+" is not restored",
+			"seed_uri and seed_restore_until are used only at creation. Restore into a new database.")
 	}
 	return diags
 }
@@ -109,12 +143,20 @@ func (d *database) create(ctx context.Context, c *client) error {
 	if d.SeedURI != nil {
 		options["seedURI"] = *d.SeedURI
 	}
-	statements := []string{"CREATE DATABASE $name " + d.topology() + " OPTIONS $options"}
-	if d.ReadOnly {
+	if d.SeedUntil != nil {
+		options["seedRestoreUntil"] = restorePoint(*d.SeedUntil)
+	}
+	maps.Copy(options, d.archive.options())
+	kind := "DATABASE"
+	if d.PullURI != nil {
+		kind, options["replicaConfig"] = "REPLICA DATABASE", parameters{"pullURI": *d.PullURI}
+	}
+	statements := []string{"CREATE " + kind + " $name " + d.topology() + " OPTIONS $options"}
+	if d.ReadOnly && !d.follows() {
 		statements = append(statements, "ALTER DATABASE $name SET ACCESS READ ONLY")
 	}
 	statements[len(statements)-1] += " WAIT"
-	return c.exec(ctx, systemDatabase, parameters{"name": d.Name, "options": options}, statements...)
+	return c.administer(ctx, &d.notes, parameters{"name": d.Name, "options": options}, statements...)
 }
 
 func (d *database) read(ctx context.Context, c *client) error {
@@ -123,11 +165,17 @@ func (d *database) read(ctx context.Context, c *client) error {
 		return err
 	}
 	d.Primaries, d.Secondaries = r.integer("requestedPrimariesCount"), r.integer("requestedSecondariesCount")
-	d.ReadOnly = r.text("access") == "read-only"
 	options := r.nested("options")
+	if err := d.standby.read(r); err != nil {
+		return err
+	}
+	if !d.follows() { // a replica refuses writes anyway; read_only applies from its promotion on
+		d.ReadOnly = r.text("access") == "read-only"
+	}
+	d.archive.read(options)
 	d.Survive, d.AllowedRegions = optional[string](options, "survive"), options.texts("allowedRegions")
 	if d.Enrichment != nil { // turning capture off voids all cursors, so only an explicit OFF does
-		d.Enrichment = optional[string](options, "txLogEnrichment")
+		d.Enrichment = new(cmp.Or(options.text("txLogEnrichment"), "OFF"))
 	}
 	d.SecondariesPerRegion = map[string]int64{}
 	perRegion := options.nested("secondariesPerRegion")
@@ -139,6 +187,12 @@ func (d *database) read(ctx context.Context, c *client) error {
 
 //nolint:unused // called through updater[M], which the linter does not follow
 func (d *database) update(ctx context.Context, c *client, old *database) error {
+	if old.follows() && !d.follows() { // first: nothing else may hold up a failover
+		if err := d.promote(ctx, c, d.Name, &d.notes); err != nil {
+			return err
+		}
+		old.ReadOnly = false
+	}
 	var statements, changes []string
 	params, before := d.placement(), old.placement()
 	for option := range before {
@@ -155,16 +209,27 @@ func (d *database) update(ctx context.Context, c *client, old *database) error {
 	if d.Enrichment != nil && !reflect.DeepEqual(d.Enrichment, old.Enrichment) {
 		changes, params["enrichment"] = append(changes, "SET OPTION txLogEnrichment $enrichment"), *d.Enrichment
 	}
-	if d.ReadOnly && !old.ReadOnly {
+	removals, settings := d.archive.changes(&old.archive, params)
+	for _, removal := range removals {
+		statements = append(statements, "ALTER DATABASE $name "+removal)
+	}
+	changes = append(changes, settings...)
+	switch {
+	case d.follows() || d.ReadOnly == old.ReadOnly:
+	case d.ReadOnly:
 		changes = append(changes, "SET ACCESS READ ONLY")
-	} else if !d.ReadOnly && old.ReadOnly {
+	default:
 		changes = append(changes, "SET ACCESS READ WRITE")
 	}
-	if len(changes) == 0 {
+	if len(changes) > 0 {
+		statements = append(statements, "ALTER DATABASE $name "+strings.Join(changes, " "))
+	}
+	if len(statements) == 0 {
 		return nil
 	}
 	params["name"] = d.Name
-	return c.exec(ctx, systemDatabase, params, append(statements, "ALTER DATABASE $name "+strings.Join(changes, " ")+" WAIT")...)
+	statements[len(statements)-1] += " WAIT"
+	return c.administer(ctx, &d.notes, params, statements...)
 }
 
 func (d *database) drop(ctx context.Context, c *client) error {

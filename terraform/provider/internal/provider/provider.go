@@ -65,6 +65,7 @@ func (graticule) Configure(ctx context.Context, req provider.ConfigureRequest, r
 func (graticule) Resources(context.Context) []func() resource.Resource {
 	return []func() resource.Resource{
 		newResource[database]("database"), newResource[composite]("composite_database"), newResource[alias]("alias"),
+		newResource[systemArchive]("system_archive"),
 		newResource[user]("user"), newResource[role]("role"), newResource[grant]("grant"),
 		newResource[index]("index"), newResource[constraint]("constraint"),
 	}

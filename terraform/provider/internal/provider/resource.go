@@ -3,6 +3,7 @@ package provider
 import (
 	"context"
 	"errors"
+	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/resource"
@@ -31,6 +32,8 @@ type (
 	secretReader interface {
 		readSecrets(ctx context.Context, from tfsdk.Config) diag.Diagnostics
 	}
+	// warner has something to tell of a creation or an update that succeeded.
+	warner      interface{ warnings() []string }
 	planChecker interface {
 		checkPlan(ctx context.Context, req resource.ModifyPlanRequest) diag.Diagnostics
 	}
@@ -70,6 +73,12 @@ func (r *managed[M, P]) failed(diags *diag.Diagnostics, verb string, err error) 
 	return err != nil
 }
 
+func (r *managed[M, P]) warn(diags *diag.Diagnostics, m P) {
+	if w, ok := any(m).(warner); ok && len(w.warnings()) > 0 {
+		diags.AddWarning("The cluster reports on the "+r.kind, strings.Join(w.warnings(), "\n"))
+	}
+}
+
 func (r *managed[M, P]) planned(ctx context.Context, plan tfsdk.Plan, from tfsdk.Config, diags *diag.Diagnostics) P {
 	m := P(new(M))
 	diags.Append(plan.Get(ctx, m)...)
@@ -84,6 +93,7 @@ func (r *managed[M, P]) Create(ctx context.Context, req resource.CreateRequest, 
 	if !resp.Diagnostics.HasError() && !r.failed(&resp.Diagnostics, "create", m.create(ctx, r.client)) {
 		resp.Diagnostics.Append(resp.State.Set(ctx, m)...)
 	}
+	r.warn(&resp.Diagnostics, m)
 }
 
 func (r *managed[M, P]) Read(ctx context.Context, req resource.ReadRequest, resp *resource.ReadResponse) {
@@ -110,6 +120,7 @@ func (r *managed[M, P]) Update(ctx context.Context, req resource.UpdateRequest, 
 	if !r.failed(&resp.Diagnostics, "update", err) {
 		resp.Diagnostics.Append(resp.State.Set(ctx, m)...)
 	}
+	r.warn(&resp.Diagnostics, m)
 }
 
 func (r *managed[M, P]) Delete(ctx context.Context, req resource.DeleteRequest, resp *resource.DeleteResponse) {
