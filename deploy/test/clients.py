@@ -11,8 +11,11 @@ import neo4j
 from processes import PASSWORD, eventually
 
 
-def connect(uri: str, password: str = PASSWORD, user: str = "neo4j", ca: Path | None = None) -> neo4j.Driver:
-    options: dict[str, Any] = {"auth": (user, password), "max_transaction_retry_time": 90}
+def connect(
+    uri: str, password: str = PASSWORD, user: str = "neo4j", ca: Path | None = None, token: str | None = None
+) -> neo4j.Driver:
+    auth = neo4j.bearer_auth(token) if token else (user, password)
+    options: dict[str, Any] = {"auth": auth, "max_transaction_retry_time": 90}
     if ca:  # this driver takes a custom authority only with the plain scheme
         uri = uri.replace("+s://", "://")
         options |= {"encrypted": True, "trusted_certificates": neo4j.TrustCustomCAs(str(ca))}
@@ -55,3 +58,16 @@ def checked_load(driver: neo4j.Driver, database: str = "neo4j") -> Iterator[None
         writer.result()
     assert rows(driver, "MATCH (w:Write) RETURN w.n ORDER BY w.n", database) == acknowledged
     print(f"{len(acknowledged)} writes acknowledged, none failed or lost")
+
+
+def archive_and_restore(driver: neo4j.Driver, uri: str, recipient: str) -> None:
+    """Archives a new database with encryption, and restores it under another name."""
+    options = {"archiveURI": uri, "archiveRecipients": [recipient]}
+    rows(driver, "CREATE DATABASE archived OPTIONS $options WAIT", options=options)
+    rows(driver, "CREATE (:Order {id: 1})", "archived")
+    rows(driver, "CALL dbms.archive.flush('archived')")
+    assert rows(driver, "CALL dbms.archive.status() YIELD encrypted") == [[True]]
+    rows(driver, "CREATE DATABASE restored OPTIONS {seedURI: $uri} WAIT", uri=uri)
+    assert rows(driver, "MATCH (o:Order) RETURN o.id", "restored") == [[1]]
+    for name in ("archived", "restored"):
+        rows(driver, "DROP DATABASE $name WAIT", name=name)

@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 from hosts import GATEWAY, Network
+from identities import Providers
 from processes import ROOT, background, eventually, run
 
 CONTAINERS_CONF = """
@@ -79,3 +80,9 @@ def s3(network, tmp_path):
         eventually(lambda: run("aws", "s3", "mb", "s3://backups", env=env))
         yield env
         server.kill()
+
+
+@pytest.fixture
+def providers(network, tmp_path):
+    with Providers(tmp_path / "providers") as running:
+        yield running

@@ -9,7 +9,8 @@ from processes import eventually
 
 POLL = "systemctl start graticule-update.service 2>&1"
 STATE = "/var/lib/graticule-update"
-SETTLED = f"""(cd {STATE}; grep -qsx waiting= reported && grep -qx script=$(sha256sum < update.sh | cut -c -64) reported)"""
+SCRIPT = "$(sha256sum < update.sh | cut -c -64)"
+SETTLED = f"(cd {STATE}; grep -qsx waiting= reported && grep -qx script={SCRIPT} reported)"
 
 
 class Fleet(contextlib.ExitStack):

@@ -23,7 +23,10 @@ module "machines" {
   cluster_secret     = try(var.cluster.cluster_secret, null)
   accepted_secret    = try(var.cluster.accepted_secret, null)
   removed_servers    = try(var.cluster.removed_servers, [])
-  backup             = { uri = "/var/backups/graticule", schedule = "daily", keep = 1 }
+  backup             = { uri = "/var/backups/graticule", schedule = "daily", keep = 1, recipients = try(var.cluster.recipients, []) }
+  backup_identity    = try(var.cluster.backup_identity, null)
+  ldap_password      = try(var.cluster.ldap_password, null)
+  provider_ca        = try(var.cluster.provider_ca, null)
 
   cloud_functions = {
     for name in keys(module.machines.servers) :

@@ -69,18 +69,22 @@ class Kubelet(contextlib.ExitStack):
             e["name"]: fields[e["valueFrom"]["fieldRef"]["fieldPath"]] if "valueFrom" in e else e.get("value", "")
             for e in container["env"]
         }
+        paths = {}
         for volume in spec["volumes"]:
-            path = host.directory / volume["name"]
+            claim = volume.get("persistentVolumeClaim", {}).get("claimName")
+            path = self.directory / "claims" / claim if claim else host.directory / volume["name"]
+            paths[volume["name"]] = path
             run("install", "-d", "-m", "770", "-g", spec["securityContext"]["fsGroup"], path)
             for source in volume.get("projected", {}).get("sources", []):
-                for key, value in get("secret", source["secret"]["name"])["data"].items():
-                    (path / key).write_bytes(base64.b64decode(value))
+                data = get("secret", source["secret"]["name"])["data"]
+                for item in source["secret"].get("items") or [{"key": key, "path": key} for key in data]:
+                    (path / item["path"]).write_bytes(base64.b64decode(data[item["key"]]))
         self.started.add(pod["metadata"]["uid"])
         return run(
             "podman", "run", *flags, f"--name={name}", "--pull=never", "--read-only", "--read-only-tmpfs=false",
             "--cap-drop=all", f"--network=ns:/proc/{host.init.pid}/ns/net", f"--log-opt=path={host.directory}.log",
             f"--volume={self.network.hosts_file}:/etc/hosts",
-            *(f"--volume={host.directory / m['name']}:{m['mountPath']}" for m in container["volumeMounts"]),
+            *(f"--volume={paths[m['name']]}:{m['mountPath']}" for m in container["volumeMounts"]),
             *(f"--env={key}={value}" for key, value in env.items()),
             container["image"], *(re.sub(r"\$\((\w+)\)", lambda m: env[m[1]], arg) for arg in container["args"]),
         )

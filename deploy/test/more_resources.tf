@@ -7,6 +7,7 @@ resource "graticule_database" "local" {
   allowed_regions        = ["r0", "r1"]
   secondaries_per_region = { r1 = 1 }
   read_only              = true
+  tx_log_enrichment      = "DIFF"
   deletion_protection    = false
 }
 

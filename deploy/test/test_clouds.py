@@ -6,9 +6,10 @@ import json
 import re
 
 import pytest
-from clients import checked_load, connect, rows, write_and_read
+from clients import archive_and_restore, checked_load, connect, rows, write_and_read
 from fleet import POLL, Fleet
 from hosts import GATEWAY
+from identities import backup_key
 from processes import BINARY, ROOT, background, eventually, run
 from workspace import Workspace
 
@@ -28,7 +29,9 @@ def aws(network, package, tmp_path_factory):
     tf = Workspace("terraform", tmp_path, "examples/aws")
     tf.env = {"AWS_ENDPOINT_URL": f"http://{GATEWAY}:5000", "AWS_ENDPOINT_URL_S3_CONTROL": "http://moto.test:5000"}
     tf.edit('region = "eu-west-1"', 'region = "eu-west-1"\ns3_use_path_style = true')
-    tf.edit('survive = "region"', 'survive = "region"\nforce_destroy = true\nsettings = { "server.shutdown.drain_time" = "1s" }')
+    tf.edit("regions = {", 'force_destroy = true\nsettings = { "server.shutdown.drain_time" = "1s" }\nregions = {')
+    identity, tf.recipient = backup_key(tmp_path)
+    tf.edit("regions = {", f'backup_identity = file("{identity}")\nstandby_sources = ["s3://other"]\nregions = {{')
     tf.edit(", secondaries = 1", "")
     tf.set(package=str(package))
     with background(tmp_path / "moto.log", "python", ROOT / "deploy/test/aws_emulator.py", "-H", GATEWAY, "-p", 5000):
@@ -66,6 +69,9 @@ def test_aws_scripts(aws, network, package, tmp_path):
         for uri in [endpoints["global"], endpoints["analytics"], *endpoints["regional"].values()]:
             with connect(uri, password, ca=ca) as driver:
                 write_and_read(driver)
+
+        with connect(endpoints["global"], password, ca=ca) as driver:
+            archive_and_restore(driver, outputs["archive_uri"] + "/orders", aws.recipient)
 
         backups = fleet.on_all(lambda host: host.shell("systemctl start graticule-backup.service"))
         assert sum("/backups/neo4j-" in out and "/backups/system-" in out for out in backups) == 1

@@ -3,12 +3,14 @@
 import contextlib
 import json
 import os
+import re
 
 import pytest
-from clients import checked_load, connect, rows, write_and_read
+from clients import archive_and_restore, checked_load, connect, rows, write_and_read
 from hosts import GATEWAY
+from identities import LDAP_USER, SEARCH_PASSWORD, backup_key, whoami
 from kubelet import ZONE_LABEL, Kubelet, get
-from processes import PASSWORD, ROOT, background, eventually, run
+from processes import BINARY, PASSWORD, ROOT, background, eventually, run
 
 API_SERVER = f"""kube-apiserver --etcd-servers=http://127.0.0.1:2379 --bind-address=127.0.0.1 --cert-dir=certs
     --advertise-address={GATEWAY} --endpoint-reconciler-type=none --token-auth-file=tokens.csv
@@ -71,16 +73,26 @@ def install(release, **values):
     run("helm", "upgrade", "--install", release, ROOT / "deploy/helm/graticule", "-f-", input=json.dumps(values))
 
 
-def test_one_release(kubelet, s3, tmp_path):
+def test_one_release(kubelet, s3, providers, tmp_path):
     host, ca, key = "db.one-release.svc.cluster.local", tmp_path / "tls.crt", tmp_path / "tls.key"
     request = f"req -x509 -newkey rsa:2048 -nodes -subj /CN=db -addext subjectAltName=DNS:{host}"
     run("openssl", *request.split(), "-keyout", key, "-out", ca)
     files = {"tls.crt": ca.read_text(), "ca.crt": ca.read_text(), "tls.key": key.read_text()}
     create("Secret", {"name": "tls"}, stringData=files)
+    identity, recipient = backup_key(tmp_path)
+    create("Secret", {"name": "key"}, stringData={"identity": identity.read_text()})
+    create("Secret", {"name": "ldap"}, stringData={"password": SEARCH_PASSWORD})
+    create("Secret", {"name": "providers"}, stringData={"ca.crt": providers.ca})
+    shared = {"accessModes": ["ReadWriteMany"]}
+    volume = {"capacity": {"storage": "1Gi"}, "hostPath": {"path": "/none"}}
+    create("PersistentVolume", {"name": "shared"}, spec=shared | volume)
+    create("PersistentVolumeClaim", {"name": "shared"}, spec=shared | {"resources": {"requests": {"storage": "1Gi"}}})
     values = {
         "auth": {"password": PASSWORD, "clusterSecret": SECRET}, "tls": {"existingSecret": "tls"},
         "analytics": {"replicas": 1}, "zoneSpread": "DoNotSchedule", "serviceMonitor": {"enabled": True},
-        "backup": {"destination": "s3://backups/helm"}, "env": s3, "drainSeconds": 1,
+        "backup": {"destination": "s3://backups/helm", "recipients": [recipient]}, "env": s3, "drainSeconds": 1,
+        "archive": {"identitySecret": "key", "existingClaim": "shared"},
+        "signOn": {"ldapPasswordSecret": "ldap", "caSecret": "providers"},
         "networkPolicy": {"clients": [{"ipBlock": {"cidr": "10.0.0.0/8"}}]},
     }
     install("db", **values)
@@ -91,19 +103,24 @@ def test_one_release(kubelet, s3, tmp_path):
         assert rows(driver, zones) == [["a"], ["b"], ["c"]]
         eventually(lambda: write_and_read(driver))
         with checked_load(driver):
-            install("db", **values, settings={"db.transaction.timeout": "1h"})
+            install("db", **values, settings={"db.transaction.timeout": "1h"} | providers.settings)
             eventually(kubelet.sync)
         assert len(kubelet.started) == 8 and kubelet.most_primaries_stopping == 1
         assert rows(driver, "SHOW SETTINGS 'db.transaction.timeout' YIELD value", "neo4j") == [["1h"]]
+        assert whoami(f"neo4j+s://{host}", providers, ca) == ["ada", LDAP_USER]
+        archive_and_restore(driver, "file:///archives/orders", recipient)
 
     upgrade = ["helm", "upgrade", "db", ROOT / "deploy/helm/graticule", "--reuse-values"]
     assert "auth.acceptedSecret" in run(*upgrade, "--set=auth.clusterSecret=another", fails=True)
 
     run("kubectl", "create", "job", "now", "--from=cronjob/db-backup")
     [pod] = eventually(lambda: get("pods", "-l", "job-name=now")["items"])
-    assert "s3://backups/helm/neo4j-" in kubelet.start(pod)
+    [file] = re.findall(r"s3://backups/helm/neo4j-.*\.backup", kubelet.start(pod))
+    assert "encrypted" in run(BINARY, "backup", "check", file, env=s3, fails=True)
+    run(BINARY, "backup", "check", file, "--identity-file", identity, env=s3)
+    assert "identity" not in json.dumps(pod["spec"]["volumes"]), "the job needs no secret key"
     run("helm", "uninstall", "db")
-    assert len(get("pvc")["items"]) == 4, "the data must outlive the release"
+    assert len(get("pvc")["items"]) == 5, "the data must outlive the release"
 
 
 def test_release_per_region(kubelet):

@@ -1,8 +1,9 @@
 """The local example from apply to destroy."""
 
 import pytest
-from clients import checked_load, connect, rows, write_and_read
-from processes import eventually, free_ports, run
+from clients import archive_and_restore, checked_load, connect, rows, write_and_read
+from identities import LDAP_USER, backup_key, sign_on_inputs, whoami
+from processes import BINARY, PASSWORD, eventually, free_ports, run
 from workspace import Workspace
 
 
@@ -84,6 +85,42 @@ def test_replace_a_region_and_rotate_the_secret(tool, tmp_path):
         tf("destroy")
     assert not (tf.path / ".graticule").exists()
     assert str(tf.path) not in run("ps", "-eww", "-o", "args")
+
+
+def test_sign_on_and_keys(providers, tmp_path):
+    """The module's inputs for them, and the provider's ways to take a token."""
+    identity, recipient = backup_key(tmp_path)
+    tf = Workspace("tofu", tmp_path, "modules/local")
+    tf.set(
+        binary=str(BINARY), regions={"eu": {"port": free_ports(90)}}, survive="none", admin_password=PASSWORD,
+        backup_identity=identity.read_text(), **sign_on_inputs(providers),
+    )
+    try:
+        tf("apply")
+        uri = tf.outputs()["uri"]
+        assert whoami(uri, providers) == ["ada", LDAP_USER]
+        with connect(uri) as admin:
+            archive_and_restore(admin, f"file://{tmp_path}/archive", recipient)
+
+        inside, token = Workspace("tofu", tmp_path / "inside", "examples/provider"), providers.token()
+        inside.env = {"NEO4J_URI": uri, "TF_VAR_clerk_password": PASSWORD, "NEO4J_TOKEN": token}
+        inside("apply")
+        inside.env["NEO4J_TOKEN"] = providers.token(seconds=-600)
+        assert "TokenExpired" in inside("plan", fails=True)
+        (tmp_path / "token").write_text(token + "\r\n")
+        inside.edit('"graticule" {}', '"graticule" {\n# login\n}')
+        previous = "# login"
+        for login, error in {
+            f'token = "{token}"': None,
+            f'token_file = "{tmp_path}/token"': None,
+            f'password = "{PASSWORD}"': None,
+            f'token_file = "{tmp_path}/missing"': "no such file",
+            f'token = "{token}"\npassword = "{PASSWORD}"': "set only one of",
+        }.items():
+            inside.edit(previous, previous := login)
+            assert error in inside("plan", fails=True) if error else inside.plan() == {}
+    finally:
+        tf("destroy")
 
 
 def reading_port(uri):

@@ -1,6 +1,5 @@
 """Later applies to a running cluster, carried out by the generated scripts while a client writes."""
 
-import datetime
 import functools
 import hashlib
 import http.server
@@ -9,12 +8,12 @@ import ssl
 import threading
 
 import pytest
+from certificates import Authority
 from clients import checked_load, connect, rows
 from cryptography import x509
-from cryptography.hazmat.primitives import hashes, serialization
-from cryptography.hazmat.primitives.asymmetric import ec
 from fleet import POLL, Fleet
 from hosts import GATEWAY
+from identities import LDAP_USER, backup_key, sign_on_inputs, whoami
 from processes import BINARY, PASSWORD, ROOT, eventually, run
 from workspace import Workspace
 
@@ -23,31 +22,6 @@ NEW_SECRET = "a-new-cluster-secret-for-the-tests"
 
 def region(number, **counts):
     return {"primaries": 1, "secondaries": 0, "analytics": 0, "zones": ["a"], "cidr": f"10.{number}.0.0/20"} | counts
-
-
-class Authority:
-    def __init__(self):
-        self.key = ec.generate_private_key(ec.SECP256R1())
-        self.certificate = self.sign("authority", self.key, 86400, x509.BasicConstraints(ca=True, path_length=None))
-
-    def sign(self, name, key, seconds, extension):
-        now = datetime.datetime.now(datetime.UTC)
-        subject, issuer = (x509.Name.from_rfc4514_string(f"CN={n}") for n in (name, "authority"))
-        builder = x509.CertificateBuilder(
-            issuer, subject, key.public_key(), x509.random_serial_number(),
-            now - datetime.timedelta(minutes=1), now + datetime.timedelta(seconds=seconds),
-        )
-        signed = builder.add_extension(extension, critical=False).sign(self.key, hashes.SHA256())
-        return signed.public_bytes(serialization.Encoding.PEM).decode()
-
-    def issue(self, seconds=86400, names=("graph.test", "*.graph.test")):
-        """Returns a value for the input `tls`."""
-        key = ec.generate_private_key(ec.SECP256R1())
-        pem = key.private_bytes(
-            serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
-        )
-        certificate = self.sign("server", key, seconds, x509.SubjectAlternativeName(map(x509.DNSName, names)))
-        return {"certificate": certificate, "private_key": pem.decode(), "ca": self.certificate}
 
 
 class Cloud:
@@ -178,6 +152,57 @@ def test_bad_revision_and_repair(cloud, driver):
     cloud.converge()
 
 
+def test_interrupted_installation_is_taken_back(cloud, driver):
+    """The disk fills at each step of an installation, and the operator returns to the previous revision."""
+    host, conf = cloud.fleet.hosts["eu-primary-1"], "cat /etc/graticule/graticule.conf"
+    before, pids = host.shell(conf), cloud.fleet.pids()
+    cloud.apply(settings={"db.transaction.timeout": "2h"})
+    # The programs stay visible, and no new one fits.
+    host.shell("""
+        mkdir /usr/all /run/full; mount --bind /usr/bin /usr/all; mount -t tmpfs -o size=1m tmpfs /run/full
+        ln -s /usr/all/* /run/full; mount --bind /run/full /usr/bin
+    """)
+    assert "No space left" in host.shell(POLL, fails=True)
+    assert host.shell(conf) == before and host.shell("graticule version")
+    host.shell("umount --lazy /usr/bin")
+
+    host.shell("""
+        cp /etc/systemd/system/graticule-update.service /usr/lib/systemd/system
+        mount -t tmpfs -o size=4k tmpfs /etc/systemd/system; echo > /etc/systemd/system/ballast
+    """)
+    assert "No space left" in host.shell(POLL, fails=True)
+    assert host.shell(conf) != before and cloud.fleet.pids() == pids
+    host.shell("umount /etc/systemd/system")
+    cloud.apply(settings={})
+    cloud.converge()
+    assert host.shell(conf) == before
+
+    key = host.shell("cat /etc/graticule/tls-key; echo 'of a certificate that was taken back' > /etc/graticule/tls-key")
+    host.shell(POLL)
+    assert host.shell("cat /etc/graticule/tls-key") == key
+
+
+def test_sign_on_and_encrypted_backups(cloud, driver, providers, tmp_path):
+    identity, recipient = backup_key(tmp_path)
+    cloud.apply(**sign_on_inputs(providers), backup_identity=identity.read_text(), recipients=[recipient])
+    cloud.converge()
+    assert not any(identity.read_text().split()[-1] in path.read_text() for path in cloud.bucket.glob("servers/*"))
+    assert whoami("neo4j+s://graph.test", providers, cloud.ca) == ["ada", LDAP_USER]
+
+    host = cloud.fleet.hosts["ap-primary-1"]
+    [file] = re.findall(r"^(.*): database neo4j", host.shell("systemctl start graticule-backup.service"), re.MULTILINE)
+    assert "encrypted" in host.shell(f"graticule backup check {file}", fails=True)
+    host.shell(f"install -o graticule {file} /var/lib/graticule/seed")
+    with connect("bolt+s://ap-primary-1.graph.test", ca=cloud.ca) as direct:
+        rows(direct, "CREATE DATABASE copy OPTIONS {seedURI: 'file:///var/lib/graticule/seed'} WAIT")
+    assert rows(driver, "MATCH (w:Write) RETURN count(w) > 0", "copy") == [[True]]
+    rows(driver, "DROP DATABASE copy")
+
+    cloud.apply(settings={}, ldap_password=None, provider_ca=None, backup_identity=None, recipients=[])
+    cloud.converge()
+    assert not {"ldap-password", "backup-identity"} & set(host.shell("ls /etc/graticule").split())
+
+
 def test_region_is_dropped_before_its_volume_goes(cloud, driver):
     replaced = {"eu": region(1), "us": region(2), "af": region(4)}
     cloud.set(regions=replaced)
@@ -187,6 +212,11 @@ def test_region_is_dropped_before_its_volume_goes(cloud, driver):
 
     cloud.apply(regions=replaced | {"ap": region(3), "us": region(2, secondaries=1)}, removed_servers=["ap-primary-1"])
     cloud.converge()
+    # A change of mind comes too late, and the status says what to do.
+    cloud.apply(removed_servers=[])
+    cloud.fleet.hosts["ap-primary-1"].shell(POLL, fails=True)
+    assert "put it back into removed_servers" in run(BINARY, "rollout", cloud.bucket, fails=True)
+    cloud.inputs["removed_servers"] = ["ap-primary-1"]
     cloud.apply(regions=replaced)
     cloud.converge()
     servers = rows(driver, "SHOW SERVERS YIELD name, health, hosting WHERE 'neo4j' IN hosting RETURN name, health")

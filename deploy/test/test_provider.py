@@ -67,6 +67,14 @@ def test_resources(tool, tmp_path):
 
         assert rows(admin, "SHOW DATABASE mall YIELD constituents LIMIT 1") == [[["mall.orders"]]]
 
+        # A mode that is configured comes back, and one that is not is left alone.
+        mode = "SHOW DATABASE $name YIELD options RETURN DISTINCT options.txLogEnrichment"
+        rows(admin, "ALTER DATABASE `eu-only` REMOVE OPTION txLogEnrichment")
+        rows(admin, "ALTER DATABASE orders SET OPTION txLogEnrichment 'FULL'")
+        assert tf.plan() == {"graticule_database.local": "update"}
+        tf("apply")
+        assert [rows(admin, mode, name=name) for name in ("eu-only", "orders")] == [[["DIFF"]], [["FULL"]]]
+
         state.unlink()
         imports = tf.path / "imports.tf"
         imports.write_text("".join(f"import {{\nto = {to}\nid = {json.dumps(i)}\n}}\n" for to, i in IMPORT_IDS.items()))

@@ -41,6 +41,7 @@ def test_chart_values():
         "primary.replicas=0": "1 to 11 primaries",
         "primaries=3": "primaries",
         "external.domain=db.test": "sourceRanges",
+        "backup.recipients={AGE-SECRET-KEY-1}": "recipients",
         "backup.destination=/backups": "destination",
     }.items():
         assert error in run(*template, f"--set={value}", fails=True)

@@ -107,11 +107,20 @@ serviceMonitor:
   enabled: false
   labels: {}
 
+# Archives and standbys are options of a database. The servers reach a bucket with `env`, `envFrom` or their service account.
+archive:
+  # A Secret with the key `identity`, from `graticule backup keygen`. The servers read encrypted archives and backups with it.
+  identitySecret: ""
+  # A ReadWriteMany claim that all servers mount, for archives at file:///archives/NAME.
+  existingClaim: ""
+
 backup:
   # s3://bucket/prefix or gs://bucket/prefix; empty for no backups.
   destination: ""
   schedule: "0 3 * * *"
   keep: 14
+  # Public keys (age1...) to encrypt the backups to.
+  recipients: []
   # A run that takes longer is ended, so that it cannot hold up the next ones.
   deadlineSeconds: 72000
   nodeSelector: {}

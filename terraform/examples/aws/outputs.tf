@@ -23,3 +23,8 @@ output "bucket_uri" {
   description = "The argument of `graticule rollout`."
   value       = module.cluster.bucket_uri
 }
+
+output "archive_uri" {
+  description = "Where databases can be archived, each in a folder of its own."
+  value       = module.cluster.archive_uri
+}

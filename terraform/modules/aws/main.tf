@@ -29,6 +29,7 @@ module "machines" {
   secret_environment = var.environment
   ldap_password      = var.ldap_password
   provider_ca        = var.provider_ca
+  backup_identity    = var.backup_identity
   removed_servers    = var.removed_servers
   objects            = flatten(values(data.aws_s3_objects.existing)[*].keys)
 

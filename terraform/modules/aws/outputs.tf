@@ -69,3 +69,9 @@ output "role" {
   description = "Name and ARN of the servers' IAM role, for further policies."
   value       = { name = aws_iam_role.server.name, arn = aws_iam_role.server.arn }
 }
+
+output "archive_uri" {
+  description = "A place for archives in the cluster's bucket. Give each database a folder of its own below it."
+  value       = "${trimsuffix(local.backup_uri, "/backups")}/archives"
+  depends_on  = [aws_iam_role_policy.server]
+}

@@ -1,4 +1,4 @@
-# Holds packages/, servers/ (update scripts), status/, dropped/, locks/ and backups/. S3 encrypts every object.
+# Holds packages/, servers/ (update scripts), status/, dropped/, locks/, backups/ and archives/. S3 encrypts every object.
 resource "aws_s3_bucket" "cluster" {
   bucket_prefix = "${var.name}-"
   force_destroy = var.force_destroy
@@ -40,9 +40,7 @@ resource "aws_s3_bucket_lifecycle_configuration" "cluster" {
     id     = "interrupted-backups"
     status = "Enabled"
 
-    filter {
-      prefix = "backups/"
-    }
+    filter {}
 
     abort_incomplete_multipart_upload {
       days_after_initiation = 2
@@ -89,8 +87,9 @@ resource "aws_s3_object" "update" {
 resource "aws_secretsmanager_secret" "cluster" {
   for_each = module.machines.secret_names
 
-  name                    = "${aws_s3_bucket.cluster.bucket}/${each.key}/value"
-  recovery_window_in_days = var.force_destroy ? 0 : 30
+  name = "${aws_s3_bucket.cluster.bucket}/${each.key}/value"
+  # An optional input that is removed must be able to return under its name.
+  recovery_window_in_days = var.force_destroy || contains(["ldap-password", "backup-identity"], each.key) ? 0 : 30
 
   dynamic "replica" {
     for_each = setsubtract(keys(var.regions), [data.aws_region.home.region])

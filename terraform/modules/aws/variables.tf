@@ -106,13 +106,14 @@ variable "tls" {
 variable "backup" {
   description = <<-END
     A systemd calendar (empty for no backups), how many backups of each database to keep, how long one run may take,
-    and for how many days a deleted or overwritten backup can be recovered.
+    for how many days a deleted or overwritten backup can be recovered, and the public keys to encrypt backups to.
   END
   type = object({
     schedule     = optional(string, "daily")
     keep         = optional(number, 14)
     timeout      = optional(string, "20h")
     history_days = optional(number, 14)
+    recipients   = optional(list(string), [])
   })
   default = {}
 
@@ -215,4 +216,39 @@ variable "provider_ca" {
   description = "PEM authorities of the OIDC and LDAP providers, if they are private."
   type        = string
   default     = null
+}
+
+variable "backup_identity" {
+  description = "Content of the key file from `graticule backup keygen`, with which the servers read encrypted archives and backups."
+  type        = string
+  default     = null
+  sensitive   = true
+}
+
+variable "archive_locations" {
+  description = "Places besides the output archive_uri where the servers may keep archives, such as s3://bucket/site-a."
+  type        = set(string)
+  default     = []
+
+  validation {
+    condition     = alltrue([for uri in var.archive_locations : can(regex("^s3://[a-z0-9._-]+(/[\\w.=-]+)*$", uri))])
+    error_message = "archive_locations takes s3://BUCKET or s3://BUCKET/PATH, with letters, digits and _.=- in the path and no final slash."
+  }
+}
+
+variable "standby_sources" {
+  description = "Places with another cluster's archives, such as s3://bucket/site-b. The servers may read them and write a fence."
+  type        = set(string)
+  default     = []
+
+  validation {
+    condition     = alltrue([for uri in var.standby_sources : can(regex("^s3://[a-z0-9._-]+(/[\\w.=-]+)*$", uri))])
+    error_message = "standby_sources takes s3://BUCKET or s3://BUCKET/PATH, with letters, digits and _.=- in the path and no final slash."
+  }
+}
+
+variable "archive_kms_keys" {
+  description = "ARNs of the KMS keys of the buckets in archive_locations and standby_sources."
+  type        = list(string)
+  default     = []
 }

@@ -30,6 +30,7 @@ module "machines" {
   secret_environment = var.environment
   ldap_password      = var.ldap_password
   provider_ca        = var.provider_ca
+  backup_identity    = var.backup_identity
   removed_servers    = var.removed_servers
   objects            = flatten([for listing in data.google_storage_bucket_objects.existing : listing.bucket_objects[*].name])
 

@@ -59,3 +59,9 @@ output "bucket_uri" {
   description = "The argument of `graticule rollout`."
   value       = trimsuffix(local.backup_uri, "/backups")
 }
+
+output "archive_uri" {
+  description = "A place for archives in the cluster's bucket. Give each database a folder of its own below it."
+  value       = "${trimsuffix(local.backup_uri, "/backups")}/archives"
+  depends_on  = [google_storage_bucket_iam_member.write]
+}

@@ -1,4 +1,4 @@
-# Holds packages/, servers/ (update scripts), status/, dropped/, locks/ and backups/.
+# Holds packages/, servers/ (update scripts), status/, dropped/, locks/, backups/ and archives/.
 resource "google_storage_bucket" "cluster" {
   project                     = var.project
   name                        = "${var.project}-${var.name}"

@@ -100,6 +100,7 @@ resource "terraform_data" "configuration" {
     ACCEPTED_SECRET = var.accepted_secret == null ? "" : var.accepted_secret
     LDAP_PASSWORD   = var.ldap_password == null ? "" : var.ldap_password
     PROVIDER_CA     = var.provider_ca == null ? "" : var.provider_ca
+    BACKUP_IDENTITY = var.backup_identity == null ? "" : var.backup_identity
   }
 
   provisioner "local-exec" {

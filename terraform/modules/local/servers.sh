@@ -14,6 +14,7 @@ start() (
   if [ -s "$1/accepted-secret" ]; then export NEO4J_server_cluster_accepted__secret_FILE=$1/accepted-secret; fi
   if [ -s "$1/ldap-password" ]; then export NEO4J_dbms_security_ldap_authorization_system__password_FILE=$1/ldap-password; fi
   if [ -s "$1/provider-ca.crt" ]; then export NEO4J_dbms_security_provider__ca__file=$1/provider-ca.crt; fi
+  if [ -s "$1/backup-identity" ]; then export NEO4J_dbms_backup_identity__file=$1/backup-identity; fi
   NEO4J_AUTH_FILE=$1/auth NEO4J_server_cluster_secret_FILE=$1/secret \
     nohup "$BINARY" server --config "$1/graticule.conf" --data "$1/data" < /dev/null >> "$1/server.log" 2>&1 &
   echo $! > "$1/pid"
@@ -117,11 +118,12 @@ case $1 in
     printf %s "$ACCEPTED_SECRET" > "$SERVER/accepted-secret"
     printf %s "$LDAP_PASSWORD" > "$SERVER/ldap-password"
     printf %s "$PROVIDER_CA" > "$SERVER/provider-ca.crt"
+    printf %s "$BACKUP_IDENTITY" > "$SERVER/backup-identity"
     printf %s "$CONFIG" > "$SERVER/graticule.conf"
     printf %s "$ENVIRONMENT" > "$SERVER/environment"
     printf %s "$HTTP" > "$SERVER/http"
     printf '%s\n' "$BINARY_HASH" "$CONFIG" "$ENVIRONMENT" "$SECRET" "$ACCEPTED_SECRET" > "$SERVER/revision"
-    printf %s "$LDAP_PASSWORD" "$PROVIDER_CA" >> "$SERVER/revision"
+    printf %s "$LDAP_PASSWORD" "$PROVIDER_CA" "$BACKUP_IDENTITY" >> "$SERVER/revision"
     ;;
   converge) converge ;;
   release) [ -f "$SERVER/owner" ] || delete "$SERVER" ;; # a folder of 0.2.0, which `destroy` would not find

@@ -143,3 +143,15 @@ variable "provider_ca" {
   type        = string
   default     = null
 }
+
+variable "backup_identity" {
+  description = "Content of the key file from `graticule backup keygen`, with which the servers read encrypted archives and backups."
+  type        = string
+  default     = null
+  sensitive   = true
+
+  validation {
+    condition     = var.backup_identity == null || can(regex("(?m)^\\s*AGE-SECRET-KEY-", var.backup_identity))
+    error_message = "backup_identity must be the content of a key file, with a line that begins with AGE-SECRET-KEY-."
+  }
+}

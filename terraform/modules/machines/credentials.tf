@@ -8,7 +8,7 @@ locals {
 
   cluster_secret = coalesce(var.cluster_secret, random_password.cluster.result)
   # A secret store takes no empty value.
-  secrets = merge(local.ldap_secret, {
+  secrets = merge(local.ldap_secret, { for name in local.identity_names : name => var.backup_identity }, {
     auth            = "neo4j/${local.password}"
     tls-key         = local.private_key
     cluster-secret  = local.cluster_secret
@@ -20,9 +20,11 @@ locals {
     for name in local.ldap_secret_names : name => "${sha256("ldap ${random_password.cluster.result}")}\n${var.ldap_password}"
   }
   ldap_secret_names = nonsensitive(var.ldap_password != null) ? ["ldap-password"] : []
+  identity_names    = nonsensitive(var.backup_identity != null) ? ["backup-identity"] : []
+  optional_secrets  = concat(local.ldap_secret_names, local.identity_names)
   # A machine checks what it fetches against these. The password, which may be guessable, has none.
   secret_hashes = {
-    for name in concat(["tls-key", "cluster-secret", "accepted-secret", "environment"], local.ldap_secret_names) :
+    for name in concat(["tls-key", "cluster-secret", "accepted-secret", "environment"], local.optional_secrets) :
     name => nonsensitive(sha256(replace(local.secrets[name], "/\\n+$/", "")))
   }
 }

@@ -43,6 +43,10 @@ locals {
     for name in local.ldap_secret_names : "NEO4J_dbms_security_ldap_authorization_system__password_FILE" => "/etc/graticule/${name}"
   }
   provider_ca_file = { for name in ["provider-ca.crt"] : name => var.provider_ca if var.provider_ca != null }
+  file_settings = merge(
+    { for name in keys(local.provider_ca_file) : "dbms.security.provider_ca_file" => "/etc/graticule/${name}" },
+    { for name in local.identity_names : "dbms.backup.identity_file" => "/etc/graticule/${name}" },
+  )
 
   # Files of /etc/graticule. A change to any of them needs a restart.
   files = {
@@ -77,6 +81,8 @@ locals {
       BACKUP_SCHEDULE = var.backup.schedule
       BACKUP_KEEP     = var.backup.keep
       BACKUP_ORDER    = join(" ", local.backup_order)
+
+      BACKUP_RECIPIENTS = join(",", var.backup.recipients)
 
       SERVERS           = join(" ", keys(local.servers))
       REMOVED           = join(" ", var.removed_servers)
@@ -113,5 +119,5 @@ module "config" {
     "dbms.routing.default_router" = "SERVER"
     # Longer than the load balancers take to notice a failing probe.
     "server.shutdown.drain_time" = "20s"
-  }, { for name in keys(local.provider_ca_file) : "dbms.security.provider_ca_file" => "/etc/graticule/${name}" }, var.settings)
+  }, local.file_settings, var.settings)
 }

@@ -40,7 +40,7 @@ output "package" {
 
 output "secret_names" {
   description = "Keys of `secrets`."
-  value       = toset(concat(["auth", "cluster-secret", "accepted-secret", "tls-key", "environment"], local.ldap_secret_names))
+  value       = toset(concat(["auth", "cluster-secret", "accepted-secret", "tls-key", "environment"], local.optional_secrets))
 }
 
 output "secrets" {

@@ -45,8 +45,19 @@ variable "tls" {
 
 variable "backup" {
   description = "Where backups go, their systemd calendar (empty for none), how many of each database are kept, and the bucket's region."
-  type        = object({ uri = string, schedule = string, keep = number, timeout = optional(string, "20h"), region = optional(string, "") })
+  type = object({
+    uri        = string
+    schedule   = string
+    keep       = number
+    timeout    = optional(string, "20h")
+    region     = optional(string, "")
+    recipients = optional(list(string), [])
+  })
 
+  validation {
+    condition     = alltrue([for key in var.backup.recipients : can(regex("^age1[a-z0-9]{58,}$", key))])
+    error_message = "backup.recipients takes the public keys that `graticule backup keygen` prints, which begin with age1."
+  }
   validation {
     condition     = can(regex("^[\\w *:,./~-]*$", var.backup.schedule)) && can(regex("^[1-9]\\d*$", var.backup.keep))
     error_message = "backup.schedule must be a systemd calendar such as \"daily\", and backup.keep at least 1."
@@ -178,4 +189,16 @@ variable "provider_ca" {
   description = "PEM authorities of the OIDC and LDAP providers, if they are private."
   type        = string
   default     = null
+}
+
+variable "backup_identity" {
+  description = "Content of the key file from `graticule backup keygen`, with which the servers read encrypted archives and backups."
+  type        = string
+  default     = null
+  sensitive   = true
+
+  validation {
+    condition     = var.backup_identity == null || can(regex("(?m)^\\s*AGE-SECRET-KEY-", var.backup_identity))
+    error_message = "backup_identity must be the content of a key file, with a line that begins with AGE-SECRET-KEY-."
+  }
 }

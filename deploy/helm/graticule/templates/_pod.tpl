@@ -14,7 +14,7 @@ app.kubernetes.io/component: server
 {{ if kindIs "string" . }}{{ . }}{{ else }}{{ toJson . }}{{ end }}
 {{- end }}
 
-{{/* What the pods of the servers and of the backup job have in common. */}}
+{{/* What the pods of the servers and of the backup job have in common. It ends inside `volumes`. */}}
 {{- define "graticule.pod" -}}
 serviceAccountName: {{ .Release.Name }}
 automountServiceAccountToken: false

@@ -35,6 +35,9 @@ server.logs.security.destination: STREAM
 {{- if (.Values.signOn).caSecret }}
 dbms.security.provider_ca_file: /etc/graticule/provider-ca.crt
 {{- end }}
+{{- if (.Values.archive).identitySecret }}
+dbms.backup.identity_file: /etc/graticule-identity/identity
+{{- end }}
 {{- if .Values.serviceMonitor.enabled }}
 server.metrics.prometheus.enabled: true
 server.metrics.prometheus.endpoint: 0.0.0.0:2004

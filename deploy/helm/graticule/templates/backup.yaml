@@ -28,6 +28,9 @@ spec:
                 - --auth-file=/etc/graticule/auth
                 - {{ print "--to-path=" .Values.backup.destination | quote }}
                 - --keep={{ .Values.backup.keep }}
+                {{- range .Values.backup.recipients }}
+                - --recipient={{ . }}
+                {{- end }}
                 {{- if .Values.tls.existingSecret }}
                 - --from=https://{{ include "graticule.serviceHost" . }}:7473
                 - --ca-file=/etc/graticule/ca.crt

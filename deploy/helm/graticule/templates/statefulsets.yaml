@@ -33,6 +33,14 @@ spec:
       annotations: {{ toJson $.Values.podAnnotations }}
     spec:
       {{- include "graticule.pod" $ | nindent 6 }}
+        {{- /* Further volumes, which the backup job does not get. */}}
+        {{- with ($.Values.archive).identitySecret }}
+        - name: identity
+          projected: { sources: [{ secret: { name: {{ quote . }}, items: [{ key: identity, path: identity }] } }] }
+        {{- end }}
+        {{- with ($.Values.archive).existingClaim }}
+        - { name: archives, persistentVolumeClaim: { claimName: {{ quote . }} } }
+        {{- end }}
       terminationGracePeriodSeconds: {{ add $.Values.restartWaitSeconds (int $.Values.drainSeconds) 60 }}
       priorityClassName: {{ $.Values.priorityClassName | default "" | quote }}
       nodeSelector: {{ toJson $pool.nodeSelector }}
@@ -112,6 +120,12 @@ spec:
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: secrets, mountPath: /etc/graticule, readOnly: true }
+            {{- if ($.Values.archive).identitySecret }}
+            - { name: identity, mountPath: /etc/graticule-identity, readOnly: true }
+            {{- end }}
+            {{- if ($.Values.archive).existingClaim }}
+            - { name: archives, mountPath: /archives }
+            {{- end }}
   volumeClaimTemplates:
     - metadata: { name: data }
       spec:

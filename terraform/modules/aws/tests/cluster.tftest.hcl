@@ -61,3 +61,39 @@ run "new_and_existing_networks" {
     error_message = "Analytics servers have their own size and stay out of the load balancers."
   }
 }
+
+run "archives" {
+  variables {
+    archive_locations = ["s3://dr/site-a"]
+    standby_sources   = ["s3://dr/site-b", "s3://other"]
+    backup_identity   = "AGE-SECRET-KEY-1CANARY"
+  }
+  assert {
+    condition = [
+      for s in jsondecode(aws_iam_role_policy.archives[0].policy).Statement :
+      "${join(",", s.Action)} ${replace(join(",", s.Resource), "/arn:[^:]*:s3:::/", "")}"
+      ] == [
+      "s3:ListBucket dr,other",
+      "s3:GetObject dr/site-a/*,dr/site-b/*,other/*",
+      "s3:PutObject,s3:DeleteObject,s3:AbortMultipartUpload dr/site-a/*",
+      "s3:PutObject dr/site-b/*/fence,other/*/fence",
+    ]
+    error_message = "The servers write their own archives, and only the fence of a source."
+  }
+  assert {
+    condition     = endswith(output.archive_uri, "/archives") && strcontains(aws_iam_role_policy.server.policy, "/archives/*")
+    error_message = "The servers must be able to write below archive_uri."
+  }
+  assert {
+    condition     = aws_secretsmanager_secret.cluster["backup-identity"].recovery_window_in_days == 0
+    error_message = "The name of an optional secret must be free again once the input is removed."
+  }
+}
+
+run "a_wildcard_is_no_location" {
+  command = plan
+  variables {
+    archive_locations = ["s3://*"]
+  }
+  expect_failures = [var.archive_locations]
+}

@@ -92,3 +92,27 @@ run "no_bucket_location" {
   }
   expect_failures = [check.bucket_location]
 }
+
+run "archives" {
+  command = plan
+  variables {
+    seed_buckets      = ["dr"]
+    archive_locations = ["gs://dr/site-a"]
+    standby_sources   = ["gs://other"]
+  }
+  assert {
+    condition = [for grant in google_storage_bucket_iam_member.archives : "${grant.bucket} ${grant.condition[0].expression}"] == [
+      "dr resource.name.startsWith('projects/_/buckets/dr/objects/site-a/')",
+      "other resource.name.startsWith('projects/_/buckets/other/objects/') && resource.name.endsWith('/fence')",
+    ]
+    error_message = "The servers write their own archives, and only the fence of a source."
+  }
+  assert {
+    condition     = keys(google_storage_bucket_iam_member.read) == ["own", "seeds/dr", "seeds/other"]
+    error_message = "Each bucket needs exactly one grant to read: removing one of two would revoke both."
+  }
+  assert {
+    condition     = contains(keys(google_storage_bucket_iam_member.write), "archives")
+    error_message = "The servers must be able to write below archive_uri."
+  }
+}

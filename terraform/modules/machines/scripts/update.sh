@@ -88,15 +88,14 @@ install_certificate() {
   mkdir -p tls
   base64 -d <<< "$CERTIFICATE" > tls/public.crt
   base64 -d <<< "$CA" > tls/ca.crt
-  for file in public.crt ca.crt; do
-    if holds "/etc/graticule/$file" "$(< "tls/$file")" && [ -f trusted.crt ]; then continue; fi
-    fetch_secret tls-key tls/tls-key
-    await "a certificate that is valid for $HOST" verify_certificate
-    # While the authority changes, the other servers have either certificate.
-    { cat tls/ca.crt && echo && if [ -f /etc/graticule/ca.crt ]; then cat /etc/graticule/ca.crt; fi; } > trusted.crt
-    publish tls/tls-key tls/ca.crt tls/public.crt
-    return
-  done
+  # The key is compared too: a run may have ended between the files.
+  if [ -s trusted.crt ] && holds /etc/graticule/public.crt "$(< tls/public.crt)" && holds /etc/graticule/ca.crt "$(< tls/ca.crt)" &&
+    among "tls-key:$(printf %s "$(< /etc/graticule/tls-key)" | digest)" "$SECRET_HASHES"; then return; fi
+  fetch_secret tls-key tls/tls-key
+  await "a certificate that is valid for $HOST" verify_certificate
+  # While the authority changes, the other servers have either certificate.
+  { cat tls/ca.crt && echo && if [ -f /etc/graticule/ca.crt ]; then cat /etc/graticule/ca.crt; fi; } > trusted.crt
+  publish tls/tls-key tls/ca.crt tls/public.crt
 }
 
 # stage downloads and verifies everything while the server is still running.
@@ -118,6 +117,7 @@ stage() {
     fetch_secret ldap-password staged/etc/ldap-password
     sed -i 1d staged/etc/ldap-password # the salt
   fi
+  if [[ $SECRET_HASHES == *backup-identity:* ]]; then fetch_secret backup-identity staged/etc/backup-identity; fi
   fetch_secret environment staged/environment
   cat staged/environment >> staged/etc/environment
   echo "$REVISION" > staged/revision
@@ -129,12 +129,25 @@ shares_a_secret() {
     { echo "set accepted_secret to the one in use, which is in /etc/graticule/cluster-secret" && return 1; }
 }
 
+# The cluster refuses the data of a server that it has dropped. That server must not start, nor take the lock.
+is_not_dropped() {
+  if [ -d /var/lib/graticule/data ] && fetch "dropped/$NAME" mark 2> /dev/null; then
+    echo "the cluster has dropped it; put it back into removed_servers, and take it out of regions before you add it again"
+    return 1
+  fi
+}
+
 activate() {
   waiting="its restart"
   report || true
   secret auth > staged/etc/auth
+  # What can fill the disk comes first, so that it fails while the installed revision is whole.
+  install -m 755 staged/graticule /usr/bin/graticule.new || { rm -f /usr/bin/graticule.new && exit 1; }
+  # From here on the machine has no revision, or a return to the previous one would find nothing to do.
+  if [ -f active ]; then echo partial > active; fi
   publish staged/etc/*
-  install -m 755 staged/graticule /usr/bin/graticule
+  for file in ldap-password backup-identity provider-ca.crt; do [ -f "staged/etc/$file" ] || rm -f "/etc/graticule/$file"; done
+  mv /usr/bin/graticule.new /usr/bin/graticule
   install -m 644 staged/graticule.service /etc/systemd/system
   # QUIC between regions needs larger buffers than Linux allows by default.
   mkdir -p /etc/sysctl.d
@@ -255,6 +268,7 @@ converge() {
   drop_servers
   if ! holds active "$REVISION"; then
     mount_volume
+    await "an empty volume" is_not_dropped
     stage
     if [ -f active ] && ! needs_repair; then
       await "a cluster secret in common with the running servers" shares_a_secret
@@ -290,7 +304,7 @@ backup() {
     if health "${probe[@]}" "$server" &> /dev/null; then echo "$server takes the backup" && return; fi
   done
   graticule backup --all --from "$SELF" --ca-file trusted.crt --auth-file <(secret auth) \
-    --to-path "$BACKUP_URI" --keep "$BACKUP_KEEP"
+    --to-path "$BACKUP_URI" --keep "$BACKUP_KEEP" ${BACKUP_RECIPIENTS:+"--recipient=$BACKUP_RECIPIENTS"}
 }
 
 case $1 in

@@ -91,3 +91,13 @@ run "the_ldap_password_is_a_file_from_the_secret_store" {
     error_message = "The authority must be a file of the servers."
   }
 }
+
+run "keys_that_were_swapped" {
+  command = plan
+  variables {
+    regions         = { eu = { primaries = 3, secondaries = 0, analytics = 0, zones = ["a"], cidr = "10.1.0.0/20" } }
+    backup          = { uri = "s3://bucket", schedule = "daily", keep = 1, recipients = ["AGE-SECRET-KEY-1CANARY"] }
+    backup_identity = "age1public"
+  }
+  expect_failures = [var.backup, var.backup_identity]
+}
