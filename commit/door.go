@@ -39,6 +39,7 @@ type Door struct {
 	mu       sync.Mutex
 	term     uint64             // term the window belongs to
 	window   *graphstore.Window // write footprints of this term
+	mirrored bool               // the window is of a standby, whose commits do not pass here
 	inFlight map[graphstore.CommitID]struct{}
 	fenced   map[graphstore.CommitID]struct{}
 	stamp    int64 // the time of the newest proposal
@@ -128,7 +129,7 @@ func (d *Door) checkLocked(ctx context.Context, c *graphstore.Commit) error {
 	if err := d.holdLocked(ctx, c); err != nil { // first: it releases the mutex
 		return err
 	}
-	if !d.store.Mode().Writable() { // the sender tries again: the log may be about to open
+	if d.mirrored || !d.store.Mode().Writable() { // the sender tries again: the log may be about to open
 		return ErrNotLeader
 	}
 	if _, fenced := d.fenced[c.ID]; fenced {
@@ -157,16 +158,20 @@ func (d *Door) refusal(full error) error {
 // enterTermLocked makes the window of the current term. A fresh window knows
 // nothing of writes of earlier terms, so it refuses bases below the last of them.
 // A leader is ready when it has applied all of them, and every write of its own
-// term passes here.
+// term passes here, except those that a standby mirrors: its window is made anew until one follows the promotion.
 func (d *Door) enterTermLocked() error {
 	term, ready := d.group.LeaderReady()
 	if !ready {
 		return ErrNotLeader
 	}
-	if term != d.term || d.window == nil {
+	entered := term != d.term || d.window == nil
+	if entered || d.mirrored {
+		d.mirrored = d.store.Mode().Mirroring // first: once it is false, Changed covers all mirrored commits
+		d.window = graphstore.NewWindow(d.store.Changed())
+	}
+	if entered {
 		d.term = term
 		d.queue.remove(func(*ticket) bool { return true })
-		d.window = graphstore.NewWindow(d.store.Changed())
 		d.inFlight = map[graphstore.CommitID]struct{}{}
 		d.fenced = map[graphstore.CommitID]struct{}{}
 	}
