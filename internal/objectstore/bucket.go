@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/md5"
 	"encoding/base64"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -144,7 +145,10 @@ func (b *bucket) Delete(ctx context.Context, name string) error {
 	err := b.call(ctx, func(ctx context.Context, client *minio.Core) error {
 		return client.RemoveObject(ctx, b.name, b.prefix+name, minio.RemoveObjectOptions{})
 	})
-	if err != nil {
+	var refusal minio.ErrorResponse
+	if errors.As(err, &refusal) && refusal.Code == minio.NoSuchKey { // as Cloud Storage answers; S3 reports success
+		return nil
+	} else if err != nil {
 		return fmt.Errorf("delete %s: %w", b.Locate(name), err)
 	}
 	return nil

@@ -46,6 +46,7 @@ func googleClient(ctx context.Context, transport http.RoundTripper) (*minio.Core
 	if emulator != "" && !IsURI(emulator) {
 		emulator = "http://" + emulator
 	}
+	transport = googleConditions{transport}
 	options := &minio.Options{
 		Transport: transport, Region: "auto", BucketLookup: minio.BucketLookupPath, Creds: credentials.NewStaticV4("", "", ""),
 	}
@@ -58,6 +59,19 @@ func googleClient(ctx context.Context, transport http.RoundTripper) (*minio.Core
 		options.Transport = &oauth2.Transport{Source: tokens, Base: transport}
 	}
 	return newClient(cmp.Or(emulator, "https://storage.googleapis.com"), options)
+}
+
+// googleConditions spells "only if there is no such object" for Cloud Storage, which takes If-None-Match only on reads.
+// The client cannot send that header itself. Its requests to Cloud Storage have no signature that this would break.
+type googleConditions struct{ base http.RoundTripper }
+
+func (t googleConditions) RoundTrip(request *http.Request) (*http.Response, error) {
+	if request.Method == http.MethodPut && request.Header.Get("If-None-Match") == "*" {
+		request = request.Clone(request.Context())
+		request.Header.Del("If-None-Match")
+		request.Header.Set("X-Goog-If-Generation-Match", "0")
+	}
+	return t.base.RoundTrip(request)
 }
 
 func newClient(endpoint string, options *minio.Options) (*minio.Core, error) {

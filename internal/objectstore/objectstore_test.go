@@ -20,7 +20,8 @@ import (
 	"github.com/minio/minio-go/v7/pkg/credentials"
 )
 
-// fakeStorage serves one bucket and an OAuth token. `make deploy-test` uses a real S3 server.
+// fakeStorage serves one bucket and an OAuth token, and answers the bearer of that as Cloud Storage does where it
+// differs from S3. `make deploy-test` uses a real S3 server.
 type fakeStorage struct {
 	mu               sync.Mutex
 	objects, uploads map[string][]byte
@@ -31,16 +32,24 @@ func (f *fakeStorage) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	defer f.mu.Unlock()
 	key, query, auth := strings.TrimPrefix(r.URL.Path, "/bucket/"), r.URL.Query(), r.Header.Get("Authorization")
 	w.Header().Set("Last-Modified", time.Now().UTC().Format(http.TimeFormat))
+	google, exclusive := auth == "Bearer granted", r.Header.Get("If-None-Match") == "*"
+	if google {
+		exclusive = r.Header.Get("X-Goog-If-Generation-Match") == "0"
+	}
 	var reply string
 	switch {
 	case key == "/token":
 		w.Header().Set("Content-Type", "application/json")
 		reply = `{"access_token": "granted", "token_type": "Bearer", "expires_in": 3600}`
-	case auth != "Bearer granted" && !strings.Contains(auth, "Credential=dummy/"):
+	case !google && !strings.Contains(auth, "Credential=dummy/"):
 		w.WriteHeader(http.StatusForbidden)
 	case query.Has("uploads"):
 		f.uploads[key] = []byte{}
 		reply = "<InitiateMultipartUploadResult><UploadId>1</UploadId></InitiateMultipartUploadResult>"
+	case exclusive && f.objects[key] != nil:
+		w.WriteHeader(http.StatusPreconditionFailed)
+	case r.Method == http.MethodPut && !query.Has("uploadId"):
+		f.objects[key], _ = io.ReadAll(r.Body)
 	case r.Method == http.MethodPut:
 		part, _ := io.ReadAll(r.Body)
 		f.uploads[key] = append(f.uploads[key], part...)
@@ -48,14 +57,18 @@ func (f *fakeStorage) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		f.objects[key] = f.uploads[key]
 		delete(f.uploads, key)
 		reply = "<CompleteMultipartUploadResult><Bucket>bucket</Bucket></CompleteMultipartUploadResult>"
+	case r.Method == http.MethodDelete && google && f.objects[key] == nil && !query.Has("uploadId"):
+		w.WriteHeader(http.StatusNotFound)
 	case r.Method == http.MethodDelete:
 		if delete(f.uploads, key); !query.Has("uploadId") {
 			delete(f.objects, key)
 		}
 		w.WriteHeader(http.StatusNoContent)
 	case key == "":
-		for name := range f.objects {
-			reply += "<Contents><Key>" + name + "</Key></Contents>"
+		for name, content := range f.objects {
+			if strings.HasPrefix(name, query.Get("prefix")) && name > query.Get("start-after") {
+				reply += fmt.Sprintf("<Contents><Key>%s</Key><Size>%d</Size></Contents>", name, len(content))
+			}
 		}
 		reply = "<ListBucketResult>" + reply + "</ListBucketResult>"
 	case f.objects[key] == nil:

@@ -92,9 +92,7 @@ func (b *bucket) Write(ctx context.Context, name string, content []byte) error {
 
 func (b *bucket) Create(ctx context.Context, name string, content []byte) error {
 	var options minio.PutObjectOptions
-	if b.scheme == "s3" { // Cloud Storage wants a header that the client cannot send
-		options.SetMatchETagExcept("*")
-	}
+	options.SetMatchETagExcept("*")
 	var refusal minio.ErrorResponse
 	err := b.write(ctx, name, content, options)
 	switch errors.As(err, &refusal); refusal.StatusCode {
