@@ -7,6 +7,9 @@ type Archive struct {
 	URI        string        `json:"uri,omitzero" level:"3"`
 	Retention  time.Duration `json:"retention,omitzero" level:"3"`  // zero: DefaultRetention
 	Recipients []string      `json:"recipients,omitzero" level:"3"` // public keys of age; none: not encrypted
+	// Begun is set once the location has held an archive. From then on an empty one is an outage, such as a folder
+	// that is not mounted, and no new archive is begun in it.
+	Begun bool `json:"begun,omitzero" level:"3"`
 }
 
 // DefaultRetention is how far back an archive reaches unless its database says otherwise.

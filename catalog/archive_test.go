@@ -10,7 +10,7 @@ import (
 )
 
 func TestArchiveCommands(t *testing.T) {
-	archive := Archive{URI: "s3://bucket/orders", Retention: time.Hour, Recipients: []string{"age1key"}}
+	archive := Archive{URI: "s3://bucket/orders", Retention: time.Hour, Recipients: []string{"age1key"}, Begun: true}
 	standby := Standby{PullURI: "s3://other/orders", Remote: "orders", History: "0123456789abcdef"}
 	create := Command{CreateDatabase: &Database{ID: "d1", Name: "orders", Archive: archive, Standby: standby, Seal: 2}}
 	set, remove := Command{SystemArchive: &archive}, Command{SystemArchive: &Archive{}}

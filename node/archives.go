@@ -64,6 +64,7 @@ func (n *Node) startArchives(group *errgroup.Group, work context.Context) (func(
 		return nil, err
 	}
 	group.Go(func() error { n.archiving.archiver.RunSystem(work); return nil })
+	group.Go(func() error { n.archiving.archiver.RunEndings(work); return nil })
 	return nil, nil
 }
 

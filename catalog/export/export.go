@@ -64,10 +64,12 @@ func Of(s *catalog.State) *System {
 		Aliases: sorted(s.Aliases), Roles: sorted(s.Roles), Users: sorted(s.Users), Composites: s.SortedComposites(),
 	}
 	for _, d := range s.Sorted() {
+		archive := d.Archive
+		archive.Begun = false // no part of the definition
 		out.Databases = append(out.Databases, Database{
 			Name: d.Name, Primaries: d.Primaries, Secondaries: d.Secondaries,
 			Language: d.Language, ReadOnly: d.ReadOnly, Offline: d.Offline, Policy: d.Policy,
-			Archive: d.Archive, Standby: d.Standby, Capture: d.Capture.Mode, Triggers: d.Triggers,
+			Archive: archive, Standby: d.Standby, Capture: d.Capture.Mode, Triggers: d.Triggers,
 		})
 	}
 	if out.needsLevel3() {

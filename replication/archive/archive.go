@@ -185,6 +185,9 @@ func (a *Archive) Head(ctx context.Context) (Span, error) {
 // reach is read before the log, so that an upload in between does not look like a loss.
 func (a *Archive) List(ctx context.Context, after uint64) (c *Contents, err error) {
 	c = &Contents{}
+	if c.Ending, err = a.Ending(ctx); err != nil {
+		return nil, err
+	}
 	if c.Head, err = a.Head(ctx); err != nil {
 		return nil, err
 	}
@@ -198,6 +201,29 @@ func (a *Archive) List(ctx context.Context, after uint64) (c *Contents, err erro
 		return nil, err
 	}
 	return c, nil
+}
+
+// Plan returns the contents that a restore needs, and Contents.BasesFor. It lists only the log after the newest of those
+// bases: a week of commits has 600,000 segments.
+func (a *Archive) Plan(ctx context.Context, until Until) (*Contents, []Base, error) {
+	bases, err := a.Bases(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	var after uint64
+	for _, b := range bases {
+		if until.Allows(b) {
+			after = b.Index
+		}
+	}
+	c, err := a.List(ctx, after)
+	if err != nil {
+		return nil, nil, err
+	}
+	if bases, err = c.BasesFor(until); err != nil {
+		return nil, nil, fmt.Errorf("archive %s: %w", a, err)
+	}
+	return c, bases, nil
 }
 
 // Fenced reports whether a promoted standby has asked the source to stop taking commits.

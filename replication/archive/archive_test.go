@@ -186,7 +186,11 @@ func TestEncryptedArchiveNeedsItsKey(t *testing.T) {
 	keys := func() (backup.Identities, backup.Recipients) {
 		secret, public, _ := backup.GenerateKey()
 		file := filepath.Join(t.TempDir(), "key")
-		_ = os.WriteFile(file, []byte("\ufeff# a comment\r\n"+secret+" \r\n"), 0o600)
+		utf16 := []byte{0xff, 0xfe}
+		for _, c := range []byte("# a comment\r\n" + secret + " \r\n") {
+			utf16 = append(utf16, c, 0)
+		}
+		_ = os.WriteFile(file, utf16, 0o600)
 		return must(backup.ReadIdentities(file)), must(backup.ParseRecipients([]string{public}))
 	}
 	right, to := keys()
@@ -199,6 +203,27 @@ func TestEncryptedArchiveNeedsItsKey(t *testing.T) {
 	}
 	f.keys = right
 	f.restores(Until{Txn: 30}, 29)
+	if err := os.Truncate(f.locate(Base{Index: 22, Time: timeOf(22), Taken: timeOf(22)}.name()), 60); err != nil { // in its header
+		t.Fatal(err)
+	}
+	if r := f.restores(Until{}, 40); r.Base != 3 {
+		t.Errorf("with a damaged base: %+v", r)
+	}
+}
+
+func TestRestoreDoesNotPassTheEnding(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, backup.Recipients{})
+	if err := f.PutEnding(t.Context(), Ending{timeOf(50), "it was dropped"}); err != nil {
+		t.Fatal(err)
+	}
+	f.restores(Until{}, 40)
+	f.restores(Until{Time: timeOf(50)}, 40)
+	f.refuses(Until{Time: timeOf(51)}, "it was dropped")
+	if err := f.PutEnding(t.Context(), Ending{}); err != nil {
+		t.Fatal(err)
+	}
+	f.restores(Until{Time: timeOf(51)}, 40)
 }
 
 func TestLocationHasOneHistory(t *testing.T) {
@@ -268,7 +293,8 @@ func TestFormatIsPinned(t *testing.T) {
 	pinned := golden.Check(t, "archive.golden",
 		golden.Bytes{Name: "segment", Data: must(encodeSegment(h, entries, backup.Recipients{}))},
 		golden.Bytes{Name: "owner", Data: must(json.Marshal(NewOwner("c", "d", "orders", 1)))},
-		golden.Bytes{Name: "names", Data: []byte(strings.Join(names, "\n"))})
+		golden.Bytes{Name: "names", Data: []byte(strings.Join(names, "\n"))},
+		golden.Bytes{Name: "end", Data: must(json.Marshal(Ending{epoch, "it was dropped"}))})
 	got, read, err := decodeSegment(pinned[0].Data, backup.Identities{})
 	if err != nil || got != h || !bytes.Equal(read[0].Data, entries[0].Data) {
 		t.Errorf("read as %+v, %v", got, err)

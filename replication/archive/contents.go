@@ -14,6 +14,7 @@ type Contents struct {
 	Hashes   []Hash
 	Gaps     []Span // that the source could not archive
 	Head     Span   // the newest segment that the source is known to have written; zero without one
+	Ending   Ending
 }
 
 // End returns the last index that the archive has or should have.

@@ -16,6 +16,7 @@ const (
 	gapDir    = "gap"
 	headFile  = "head"
 	fenceFile = "fence"
+	endFile   = "end"
 )
 
 // Base is a full backup.

@@ -76,16 +76,17 @@ func (r Result) String() string {
 // Restore unpacks the newest base that suits, and replays the log on it. If that base is damaged, it takes the one
 // before. It fails rather than stop anywhere but where it was asked to.
 func (a *Archive) Restore(ctx context.Context, r Restore) (Result, error) {
-	c, err := a.List(ctx, 0)
+	c, bases, err := a.Plan(ctx, r.Until)
 	if err != nil {
 		return Result{}, err
 	}
-	bases, err := c.BasesFor(r.Until)
-	if err != nil {
-		return Result{}, fmt.Errorf("archive %s: %w", a, err)
-	}
 	var failures []error
-	for _, base := range bases {
+	for i, base := range bases {
+		if i > 0 {
+			if c, err = a.List(ctx, base.Index); err != nil {
+				return Result{}, errors.Join(append(failures, err)...)
+			}
+		}
 		run := &restoration{Restore: r, archive: a, contents: c, base: base}
 		err := run.unpack(ctx)
 		if err == nil {
@@ -185,6 +186,8 @@ func (r *restoration) replay(ctx context.Context, verify *verification) (err err
 	case time.Until(r.Until.Time) > clockSlack:
 		return fmt.Errorf("archive %s: it cannot be restored until %s, which is in the future; its last commit is of %s",
 			r.archive, r.Until, FormatTime(r.result.Time))
+	case r.contents.Ending.Covers(r.Until) != nil:
+		return fmt.Errorf("archive %s: %w", r.archive, r.contents.Ending.Covers(r.Until))
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"syscall"
 	"time"
 
 	"graticule/internal/durable"
@@ -76,6 +77,8 @@ func read(r io.Reader, unpack func(files io.Reader) error) (m Meta, err error) {
 	}
 	if err := unpack(in); errors.Is(err, durable.ErrDamaged) {
 		return m, fmt.Errorf("%w: %w", ErrNoBackup, err)
+	} else if errors.Is(err, syscall.ENOSPC) { // says nothing about the backup
+		return m, err
 	} else if err != nil {
 		return m, errors.Join(ErrNoBackup, err)
 	}

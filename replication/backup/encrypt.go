@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"filippo.io/age"
+
+	"graticule/internal/bom"
 )
 
 // ageMagic begins an encrypted file.
@@ -77,11 +79,11 @@ func ReadIdentities(path string) (Identities, error) {
 		return Identities{}, fmt.Errorf("read the identity file: %w", err)
 	}
 	defer f.Close()
-	text, err := io.ReadAll(io.LimitReader(f, keyFileMax))
+	text, err := io.ReadAll(bom.NewReader(io.LimitReader(f, keyFileMax))) // PowerShell writes UTF-16
 	if err != nil {
 		return Identities{}, fmt.Errorf("read the identity file: %w", err)
 	}
-	lines := strings.FieldsFunc(strings.TrimPrefix(string(text), "\ufeff"), func(r rune) bool { return r == '\n' || r == '\r' })
+	lines := strings.FieldsFunc(string(text), func(r rune) bool { return r == '\n' || r == '\r' })
 	for i := range lines {
 		lines[i] = strings.TrimSpace(lines[i])
 	}
@@ -108,7 +110,7 @@ func (i Identities) Decrypt(r io.Reader) (io.Reader, error) {
 	if _, wrong := errors.AsType[*age.NoIdentityMatchError](err); wrong {
 		return nil, ErrWrongKey
 	} else if err != nil {
-		return nil, fmt.Errorf("its encryption is damaged: %w", err)
+		return nil, fmt.Errorf("%w: its encryption is damaged: %w", ErrNoBackup, err)
 	}
 	return plain, nil
 }

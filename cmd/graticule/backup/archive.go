@@ -39,12 +39,11 @@ func parsePoint(flag, text string) (archive.Until, error) {
 
 // readArchivedSystem returns the users, roles and aliases as they were at a point, and the content that they were read from.
 func readArchivedSystem(ctx context.Context, a *archive.Archive, until archive.Until, keys backup.Identities) (archive.Base, []byte, error) {
-	c, err := a.List(ctx, 0)
+	c, bases, err := a.Plan(ctx, until)
 	if err != nil {
 		return archive.Base{}, nil, err
 	}
-	bases, err := c.BasesFor(until)
-	if err != nil {
+	if err := c.Ending.Covers(until); err != nil {
 		return archive.Base{}, nil, fmt.Errorf("archive %s: %w", a, err)
 	}
 	var content []byte

@@ -31,6 +31,7 @@ type inspection struct {
 	Cluster   string           `json:"cluster"`
 	Encrypted bool             `json:"encrypted"`
 	Fenced    bool             `json:"fenced"`
+	Ended     archive.Ending   `json:"ended,omitzero"`
 	Bases     int              `json:"bases"`
 	Segments  int              `json:"segments"`
 	Bytes     int64            `json:"bytes"`
@@ -108,7 +109,7 @@ func survey(ctx context.Context, a *archive.Archive) (*archive.Contents, inspect
 	if found.Fenced, err = a.Fenced(ctx); err != nil {
 		return nil, found, err
 	}
-	found.Bases, found.Segments = len(c.Bases), len(c.Segments)
+	found.Bases, found.Segments, found.Ended = len(c.Bases), len(c.Segments), c.Ending
 	for _, b := range c.Bases {
 		found.Bytes, found.Encrypted = found.Bytes+b.Size, b.Keys != 0
 	}
@@ -158,6 +159,9 @@ func (found *inspection) print(out io.Writer, format string) error {
 		cmp.Or(map[bool]string{true: "encrypted"}[found.Encrypted], "not encrypted"))
 	if found.Fenced {
 		line("A promoted standby has fenced the database")
+	}
+	if found.Ended.Err() != nil {
+		line("No longer written since %s, because %s", archive.FormatTime(found.Ended.Time), found.Ended.Reason)
 	}
 	for i, w := range found.Windows {
 		line("Restorable from transaction %d (%s) to %d (%s)",

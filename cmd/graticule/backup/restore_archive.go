@@ -75,13 +75,9 @@ func (o *restoreOptions) restoreOne(ctx context.Context, out io.Writer, server *
 	if err != nil {
 		return fmt.Errorf("%w, or restore beside it with --as", err)
 	}
-	c, err := a.List(ctx, 0)
+	_, bases, err := a.Plan(ctx, o.point)
 	if err != nil {
 		return err
-	}
-	bases, err := c.BasesFor(o.point)
-	if err != nil {
-		return fmt.Errorf("archive %s: %w", a, err)
 	}
 	_, _ = fmt.Fprintf(out, "%s: from %s until %s, beginning with the base at transaction %d\n", name, a, o.point, bases[0].Index)
 	options, err := o.seedOptions(a.String(), true)

@@ -34,7 +34,9 @@ func (c *commander) Admin(ctx context.Context, cmd ast.Command, params *graph.Ma
 	version := c.t.Version()
 	out, err := c.carryOut(ctx, func(a *administration) (outcome, error) {
 		a.params, a.version = params, version
-		return a.do(cmd)
+		out, err := a.do(cmd)
+		out.notes = append(out.notes, a.step.archiving.behind...)
+		return out, err
 	})
 	if err == nil && out.wait.Wait {
 		var arrivals []arrival

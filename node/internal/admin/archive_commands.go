@@ -31,6 +31,7 @@ type archiving struct {
 	restored *archive.Result
 	checked  bool // the location is free and writable
 	flushed  bool
+	behind   []status.Notification // if that has failed
 }
 
 // mayArchive refuses a feature to those who may not use the server's credentials, and below its format level.
@@ -71,9 +72,9 @@ func (a *administration) createWithArchives(cmd *ast.CreateDatabase) (outcome, e
 	if cmd.Replica {
 		others.Put("seedURI", graph.String(standby.PullURI))
 	}
-	// Before a restore, which takes long. A new database has a history that no archive holds.
+	// Before a restore, which takes long.
 	if old == nil || cmd.OrReplace {
-		if err := a.checkLocation(config.URI, "", archive.Owner{History: "new"}); err != nil {
+		if err := a.checkSuccessor(config.URI, old); err != nil {
 			return outcome{}, err
 		}
 	}
@@ -146,6 +147,16 @@ func (a *administration) checkLocation(uri, id string, owner archive.Owner) erro
 	}
 	a.step.archiving.checked = true
 	return nil
+}
+
+// checkSuccessor is checkLocation for a new database, whose history no archive holds. It may take over the URI of a
+// standby that it replaces, which has never written there.
+func (a *administration) checkSuccessor(uri string, replaced *catalog.Database) error {
+	id := ""
+	if replaced != nil && replaced.IsStandby() {
+		id = replaced.ID
+	}
+	return a.checkLocation(uri, id, archive.Owner{History: "new"})
 }
 
 // systemDefinition describes the system database as far as its archive goes.
@@ -231,6 +242,7 @@ func (a *administration) flushOnce(d *catalog.Database) {
 	defer cancel()
 	if _, err := a.n.Archives.Await(ctx, committed.ByID(d.ID), true); err != nil {
 		a.n.Log.Warn("an archive may lack the last commits", "database", d.Name, "error", err)
+		a.step.archiving.behind = []status.Notification{notice.ArchiveBehind(d.Name, err.Error())}
 	}
 }
 
@@ -290,7 +302,7 @@ func (a *administration) recreateWithArchives(name string, options *graph.Map) (
 			config, err = withArchiveOptions(config, given)
 		}
 		if _, moved := given[optionArchive]; moved && err == nil {
-			err = a.checkLocation(config.URI, "", archive.Owner{History: "new"})
+			err = a.checkSuccessor(config.URI, a.state.Find(name))
 		}
 		if err != nil {
 			return nil, err

@@ -42,9 +42,11 @@ func archiveOption(key string) string {
 // withArchiveOptions applies the options that are given to a configuration.
 func withArchiveOptions(c catalog.Archive, given map[string]graph.Value) (_ catalog.Archive, err error) {
 	if v, ok := given[optionArchive]; ok {
-		if c.URI, err = archiveURI(optionArchive, v); err != nil {
+		uri, err := archiveURI(optionArchive, v)
+		if err != nil {
 			return c, err
 		}
+		c.URI, c.Begun = uri, c.Begun && uri == c.URI
 	}
 	if v, ok := given[optionRetention]; ok {
 		if c.Retention, err = retentionOption(v); err != nil {

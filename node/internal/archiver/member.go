@@ -9,7 +9,6 @@ import (
 
 	"graticule/catalog"
 	"graticule/graphstore"
-	"graticule/internal/objectstore"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
 	"graticule/node/internal/replica"
@@ -25,10 +24,10 @@ func (s *Service) Attend(ctx context.Context, d *replica.Replica) {
 		state, changed := s.Catalog.State()
 		def := state.ByID(d.Def.ID)
 		if def.ID == "" { // it is dropped, and about to be closed
-			def = &d.Def
+			return
 		}
 		config, owner := configOf(def), OwnerOf(state, def)
-		if m != nil && (m.owner != owner || !reflect.DeepEqual(m.config, config)) {
+		if m != nil && (m.owner != owner || !continues(m.config, config)) {
 			m.leave()
 			m = nil
 		}
@@ -38,6 +37,7 @@ func (s *Service) Attend(ctx context.Context, d *replica.Replica) {
 		var tick <-chan time.Time
 		var reported <-chan struct{}
 		if m != nil {
+			m.config = config
 			reported = m.step(ctx, state, def)
 			tick = time.After(reportInterval)
 		}
@@ -60,6 +60,13 @@ func configOf(def *catalog.Database) catalog.Archive {
 		return catalog.Archive{}
 	}
 	return def.Archive
+}
+
+// continues reports whether an uploader can go on after a change of its configuration. Begun is lost when the URI is
+// removed and set again, which asks for a new beginning.
+func continues(was, is catalog.Archive) bool {
+	was.Begun = was.Begun || is.Begun
+	return reflect.DeepEqual(was, is)
 }
 
 // OwnerOf returns the identity under which a database is archived.
@@ -149,47 +156,19 @@ func (m *member) step(ctx context.Context, state *catalog.State, def *catalog.Da
 }
 
 func (m *member) startUploader(ctx context.Context) {
+	uri := m.config.URI
 	u := &uploader{
 		config: m.config, owner: m.owner, source: &replicaSource{s: m.s, d: m.d}, level: m.s.FormatLevel,
-		openTree: func(ctx context.Context) (objectstore.Tree, error) { return storage.OpenTree(ctx, m.config.URI) },
-		fence:    func(ctx context.Context, file string) { m.s.fence(ctx, m.d.Def.ID, file) },
-		begun:    m.begun,
-		log:      m.s.Log.With("database", m.d.Def.Name, "archive", m.config.URI),
-		existed:  m.board.status(time.Now()).Started, interval: segmentInterval,
+		location: location{m.s, m.d.Def.ID, uri, m.owner}, interval: segmentInterval,
+		fence:   func(ctx context.Context, file string) { m.s.fence(ctx, m.d.Def.ID, file) },
+		log:     m.s.Log.With("database", m.d.Def.Name, "archive", uri),
 		changed: make(chan struct{}, 1), shipped: make(chan struct{}, 1),
-		report: Report{Server: m.s.ID, URI: m.config.URI},
+		report: Report{Server: m.s.ID, URI: uri},
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	var running sync.WaitGroup
 	running.Go(func() { u.run(ctx) })
 	m.uploader, m.stop = u, func() { cancel(); running.Wait() }
-}
-
-// begunPatience is how long begun waits for a replica that does not answer. A server that has just started does not
-// know the address of any other yet.
-const begunPatience = 10 * time.Second
-
-// begun reports whether any replica has seen the archive written. It also does so once ctx has ended.
-func (m *member) begun(ctx context.Context) bool {
-	def := m.d.Placement()
-	for _, id := range def.Holders() {
-		for {
-			var all map[string]Status
-			call, cancel := context.WithTimeout(ctx, takeOverAfter/2)
-			err := m.s.Peers.CallAny(call, id, peer.Request{Op: opStatus}, &all)
-			cancel()
-			if st := all[def.ID]; err == nil && st.URI == m.config.URI && st.Started {
-				return true
-			}
-			if err == nil || time.Since(m.joined) > begunPatience {
-				break
-			}
-			if !local.Sleep(ctx, local.DutyInterval) {
-				return true
-			}
-		}
-	}
-	return false
 }
 
 // send tells the other members, without waiting for them.

@@ -50,6 +50,7 @@ type Deps struct {
 
 // System is the part of system.Database that this package calls.
 type System interface {
+	CatchUp(ctx context.Context)
 	Change(ctx context.Context, c catalog.Command) error
 	Group() *consensus.Group
 }

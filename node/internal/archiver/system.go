@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"io"
-	"reflect"
 	"time"
 
 	"graticule/catalog"
@@ -31,10 +30,11 @@ func (s *Service) RunSystem(ctx context.Context) {
 			u = nil
 			s.boards.Delete(local.SystemGroup)
 		} else {
-			if u == nil || !reflect.DeepEqual(u.config, config) {
+			if u == nil || !continues(u.config, config) {
 				u = &systemUploader{s: s, config: config, board: newBoard(config.URI), report: Report{Server: s.ID, URI: config.URI}}
 				s.boards.Store(local.SystemGroup, u.board)
 			}
+			u.config = config
 			u.step(ctx)
 		}
 		if config.URI != "" {
@@ -61,6 +61,11 @@ type systemUploader struct {
 	contents   archive.Contents
 	stored     *catalog.State // whose export is archived
 	nextSurvey time.Time
+	nextWatch  time.Time
+}
+
+func (u *systemUploader) location(state *catalog.State) location {
+	return location{u.s, local.SystemGroup, u.config.URI, SystemOwner(state)}
 }
 
 func (u *systemUploader) step(ctx context.Context) {
@@ -85,6 +90,10 @@ func (u *systemUploader) upload(ctx context.Context, state *catalog.State, index
 		if err := u.survey(ctx, state); err != nil {
 			return err
 		}
+	}
+	if time.Now().After(u.nextWatch) {
+		u.location(state).keep(ctx, u.archive)
+		u.nextWatch = time.Now().Add(watchInterval)
 	}
 	if state == u.stored {
 		return nil
@@ -121,6 +130,9 @@ func (u *systemUploader) upload(ctx context.Context, state *catalog.State, index
 		err = u.archive.PutHash(ctx, hash)
 	}
 	if err == nil {
+		err = u.location(state).verify(ctx, u.archive)
+	}
+	if err == nil {
 		u.stored, u.contents.Bases, u.contents.Hashes = state, append(u.contents.Bases, base), append(u.contents.Hashes, hash)
 	}
 	return err
@@ -128,11 +140,7 @@ func (u *systemUploader) upload(ctx context.Context, state *catalog.State, index
 
 // survey reads the archive anew, and applies retention.
 func (u *systemUploader) survey(ctx context.Context, state *catalog.State) error {
-	tree, err := storage.OpenTree(ctx, u.config.URI)
-	if err != nil {
-		return err
-	}
-	a, err := archive.Claim(ctx, tree, SystemOwner(state))
+	a, err := u.location(state).open(ctx, u.report.Started)
 	if err != nil {
 		return err
 	}

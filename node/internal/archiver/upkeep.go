@@ -41,6 +41,7 @@ type upkeep struct {
 	pending    *checkpoint  // whose upload has failed so far
 	newest     archive.Base // as of the last survey
 	needsBase  bool
+	needsHash  bool // a drill would find none
 	nextSurvey time.Time
 
 	hashed             uint64 // index of the last hash
@@ -111,13 +112,16 @@ func (k *upkeep) step(ctx context.Context, shipped bool) (err error) {
 	if k.pending != nil {
 		return k.uploadBase(ctx)
 	}
-	if shipped && time.Since(k.lastHash) >= hashIntervals*k.interval {
+	if k.needsHash || shipped && time.Since(k.lastHash) >= hashIntervals*k.interval {
 		k.recordHash(ctx)
 	}
 	return nil
 }
 
 func (k *upkeep) uploadBase(ctx context.Context) error {
+	if err := k.location.verify(ctx, k.archive); err != nil {
+		return err
+	}
 	base := archive.Base{Index: k.pending.at.Index, Time: k.pending.time, Taken: time.Now(), Keys: archive.KeysOf(k.config.Recipients)}
 	base, err := k.archive.PutBase(ctx, base, k.to, k.pending.write)
 	if errors.Is(err, durable.ErrDamaged) { // the store repairs itself, and a later checkpoint is sound
@@ -147,7 +151,7 @@ func (k *upkeep) recordHash(ctx context.Context) {
 		err = k.archive.PutHash(ctx, hash)
 	}
 	if err == nil {
-		k.hashed = hash.Index
+		k.hashed, k.needsHash = hash.Index, false
 	} else if ctx.Err() == nil {
 		k.log.Warn("record a content hash", "error", err)
 	}
@@ -159,6 +163,9 @@ func (k *upkeep) survey(ctx context.Context) (logBytes int64, _ error) {
 	all, err := k.archive.List(ctx, 0)
 	if err == nil {
 		all.Hashes, err = k.archive.Hashes(ctx)
+	}
+	if err == nil {
+		err = k.location.verify(ctx, k.archive)
 	}
 	if err != nil {
 		return 0, err
@@ -175,6 +182,7 @@ func (k *upkeep) survey(ctx context.Context) (logBytes int64, _ error) {
 		}
 		found.First, found.From = windows[0].Base.Index, windows[0].Base.Time
 		found.Restorable = windows[len(windows)-1].Last >= c.End()
+		k.needsHash = len(c.Hashes) == 0 || c.Hashes[len(c.Hashes)-1].Index < windows[len(windows)-1].Base.Index
 		chain, _ := c.Chain(k.newest.Index)
 		for _, s := range chain {
 			logBytes += s.Size

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"graticule/catalog"
-	"graticule/internal/objectstore"
 	"graticule/node/internal/local"
 	"graticule/replication"
 	"graticule/replication/archive"
@@ -21,7 +20,8 @@ import (
 const (
 	// segmentInterval is the least time between two segments that are not full.
 	segmentInterval = time.Second
-	fenceInterval   = 5 * time.Second
+	// watchInterval is how often an uploader looks for what others have put into its archive.
+	watchInterval = 5 * time.Second
 	// aheadMax is how long a replica may take to reach what another one has archived.
 	aheadMax = 10 * time.Second
 	// lastSegmentMax is how long an uploader that is stopped may take for what it has not uploaded.
@@ -52,12 +52,10 @@ type uploader struct {
 	config   catalog.Archive
 	owner    archive.Owner
 	source   source
-	openTree func(context.Context) (objectstore.Tree, error)
+	location location
 	level    func() replication.FormatLevel
 	fence    func(ctx context.Context, file string) // a promoted standby asks for no more commits
-	begun    func(context.Context) bool             // asks the other replicas for existed, which a restart forgets
 	log      *slog.Logger
-	existed  bool          // another uploader has reported progress, so an empty location is an outage
 	interval time.Duration // segmentInterval, and the unit of other pauses
 
 	// Set before upkeep starts.
@@ -120,7 +118,7 @@ func (u *uploader) run(ctx context.Context) {
 	}()
 	startHelpers := sync.OnceFunc(func() {
 		helpers.Go(func() { (&upkeep{uploader: u}).run(ctx) })
-		helpers.Go(func() { u.watchFence(ctx) })
+		helpers.Go(func() { u.watch(ctx) })
 	})
 	for failed := false; ctx.Err() == nil; failed = true {
 		err := u.resume(ctx, failed)
@@ -140,24 +138,13 @@ func (u *uploader) run(ctx context.Context) {
 
 var errDiverged = fmt.Errorf("%w: the cluster runs on older copies of its data folders; set a new archiveURI", archive.ErrOtherHistory)
 
-func (u *uploader) open(ctx context.Context) (err error) {
-	tree, err := u.openTree(ctx)
-	if err != nil {
-		return err
-	}
-	a, err := archive.OpenAs(ctx, tree, u.owner.History)
-	if errors.Is(err, archive.ErrNoArchive) && !u.existed && !u.begun(ctx) {
-		a, err = archive.Claim(ctx, tree, u.owner)
-	}
-	if errors.Is(err, archive.ErrNoArchive) {
-		return fmt.Errorf("%w; it had one, so check that all servers reach the same place, or remove the option "+
-			"archiveURI and set it again to begin anew", err)
-	}
+func (u *uploader) open(ctx context.Context) error {
+	a, err := u.location.open(ctx, u.archive != nil)
 	if err != nil || u.archive != nil {
 		return err
 	}
 	if u.to, err = backup.ParseRecipients(u.config.Recipients); err == nil {
-		u.archive, u.existed = a, true
+		u.archive = a
 	}
 	return err
 }
@@ -302,6 +289,10 @@ func (u *uploader) shipSegment(ctx context.Context) (full bool, _ error) {
 	if err := u.archive.PutHead(ctx, segment.Span); err != nil {
 		return false, err
 	}
+	// A bucket that was emptied, or the mount point of a folder that is gone, takes writes all the same.
+	if err := u.location.verify(ctx, u.archive); err != nil {
+		return false, err
+	}
 	u.advance(tail, segment.Size)
 	signal(u.shipped)
 	return next <= applied, nil
@@ -310,12 +301,14 @@ func (u *uploader) shipSegment(ctx context.Context) (full bool, _ error) {
 // entryOverhead is what an entry takes in memory beside its data.
 const entryOverhead = 48
 
-func (u *uploader) watchFence(ctx context.Context) {
+// watch ignores errors, and tries again: ship reports an outage.
+func (u *uploader) watch(ctx context.Context) {
 	for {
-		if fenced, _ := u.archive.Fenced(ctx); fenced { // ship reports an outage
+		if fenced, _ := u.archive.Fenced(ctx); fenced {
 			u.fence(ctx, u.archive.FenceFile())
 		}
-		if !local.Sleep(ctx, fenceInterval) {
+		u.location.keep(ctx, u.archive)
+		if !local.Sleep(ctx, watchInterval) {
 			return
 		}
 	}

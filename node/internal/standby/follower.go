@@ -40,6 +40,7 @@ type follower struct {
 
 	mu       sync.Mutex
 	current  time.Time // when the standby last had all that the archive had
+	known    bool      // that has happened since it leads; otherwise current is when it began to
 	archived uint64
 	err      error
 }
@@ -69,7 +70,7 @@ func (f *follower) pull(ctx context.Context) error {
 		f.s.Log.Warn("a standby cannot follow its archive", "database", f.d.Def.Name, "archive", f.config.PullURI, "error", err)
 	}
 	if f.err = err; err == nil {
-		f.current = began
+		f.current, f.known = began, true
 	}
 	return err
 }
@@ -108,6 +109,9 @@ func (f *follower) pullOnce(ctx context.Context) error {
 		b, _ := c.BreakAfter(end)
 		return fmt.Errorf("%w; unless the files come back, create the standby anew", f.archive.Explain(b))
 	}
+	if err := c.Ending.Err(); err != nil {
+		return fmt.Errorf("%w; promote the standby, or create it anew from another archive", err)
+	}
 	return nil
 }
 
@@ -136,6 +140,9 @@ func (f *follower) list(ctx context.Context) (*archive.Contents, error) {
 }
 
 func (f *follower) mirror(ctx context.Context, entries []replication.Entry) error {
+	if err := f.d.FollowCapture(ctx); err != nil { // as the door does before a commit
+		return err
+	}
 	for len(entries) > 0 {
 		part := entries[:min(len(entries), proposalsMax)]
 		entries = entries[len(part):]
@@ -173,6 +180,9 @@ func (f *follower) status() Status {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	s := Status{Position: positionOf(source), Archived: max(f.archived, source.Index), Lag: time.Since(f.current)}
+	if behind := f.err != nil || s.Archived > s.Txn; behind && !f.known && !s.Time.IsZero() {
+		s.Lag = max(s.Lag, time.Since(s.Time)) // a restart or an election must not hide an old lag
+	}
 	if f.err != nil {
 		s.Error = f.err.Error()
 	} else if !f.d.Store.Mode().Mirroring {

@@ -99,7 +99,9 @@ func (f *follower) promote(ctx context.Context, p Promotion) (out Promoted, _ er
 		if err != nil && (p.Planned || errors.Is(err, commit.ErrNotLeader)) {
 			return out, err
 		}
-		if err != nil {
+		if errors.Is(err, archive.ErrEnded) {
+			out.Warnings = append(out.Warnings, "the source may have later commits, because it no longer writes this archive")
+		} else if err != nil {
 			out.Warnings = append(out.Warnings, "the archive may have later commits, which could not be read: "+err.Error())
 		}
 		term, _ := f.d.Group.LeaderReady()

@@ -83,7 +83,7 @@ func (s *Service) Attend(ctx context.Context, d *replica.Replica) {
 		} else {
 			pause = min(pause, local.LookAgain/2)
 			f.mu.Lock()
-			f.current, f.err = began, nil // it cannot know better when it is elected
+			f.current, f.known, f.err = began, false, nil
 			f.mu.Unlock()
 		}
 		if release(); !local.Sleep(ctx, max(pause-time.Since(began), pause/10)) {
