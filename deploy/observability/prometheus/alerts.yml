@@ -89,6 +89,29 @@ groups:
         annotations:
           summary: "{{ $labels.database }} has not been backed up for two days."
           runbook: docs/alerts.md#graticulebackupold
+      - alert: GraticuleArchiveBehind
+        expr: min by (database) (graticule_archive_failing) == 1 or max by (database) (graticule_archive_lag_seconds) > 60
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The archive of {{ $labels.database }} lacks recent commits, or cannot be written."
+          runbook: docs/alerts.md#graticulearchivebehind
+      - alert: GraticuleArchiveGap
+        expr: >-
+          max by (database) (graticule_archive_gaps) > max by (database) (max_over_time(graticule_archive_gaps[10m] offset 1h))
+          or max by (database) (max_over_time(graticule_archive_restorable[1h])) == 0
+          and on (database) graticule_archive_restorable offset 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The archive of {{ $labels.database }} has a new gap, or no base that leads to its end."
+          runbook: docs/alerts.md#graticulearchivegap
+      - alert: GraticuleStandbyBehind
+        expr: max by (database) (graticule_standby_lag_seconds) > 60
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The standby {{ $labels.database }} is over a minute behind its archive."
+          runbook: docs/alerts.md#graticulestandbybehind
       - alert: GraticuleSurvivalGoalMissed
         expr: min by (database) (graticule_survives) < max by (database) (graticule_survival_goal)
         for: 10m

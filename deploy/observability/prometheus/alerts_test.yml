@@ -209,3 +209,70 @@ tests:
             exp_annotations:
               summary: A certificate of a expires within 14 days, or has expired.
               runbook: docs/alerts.md#graticulecertificateexpiring
+  - interval: 1m
+    input_series:
+      - series: 'graticule_archive_failing{database="orders", instance="a"}'
+        values: 1x60
+      - series: 'graticule_archive_failing{database="orders", instance="b"}'
+        values: 0x20 1x39
+    alert_rule_test:
+      - {alertname: GraticuleArchiveBehind, eval_time: 20m, exp_alerts: []}
+      - alertname: GraticuleArchiveBehind
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: critical, database: orders}
+            exp_annotations:
+              summary: The archive of orders lacks recent commits, or cannot be written.
+              runbook: docs/alerts.md#graticulearchivebehind
+  - interval: 1m
+    input_series:
+      - series: 'graticule_archive_lag_seconds{database="orders", instance="a"}'
+        values: 1x20 60+60x39
+    alert_rule_test:
+      - {alertname: GraticuleArchiveBehind, eval_time: 20m, exp_alerts: []}
+      - alertname: GraticuleArchiveBehind
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: critical, database: orders}
+            exp_annotations:
+              summary: The archive of orders lacks recent commits, or cannot be written.
+              runbook: docs/alerts.md#graticulearchivebehind
+  - interval: 1m
+    input_series:
+      - series: 'graticule_archive_gaps{database="orders", instance="a"}'
+        values: 1x70 2x29
+    alert_rule_test:
+      - {alertname: GraticuleArchiveGap, eval_time: 70m, exp_alerts: []}
+      - alertname: GraticuleArchiveGap
+        eval_time: 75m
+        exp_alerts:
+          - exp_labels: {severity: warning, database: orders}
+            exp_annotations:
+              summary: The archive of orders has a new gap, or no base that leads to its end.
+              runbook: docs/alerts.md#graticulearchivegap
+  - interval: 1m
+    input_series:
+      - series: 'graticule_archive_restorable{database="orders", instance="a"}'
+        values: 0x90
+    alert_rule_test:
+      - {alertname: GraticuleArchiveGap, eval_time: 50m, exp_alerts: []}
+      - alertname: GraticuleArchiveGap
+        eval_time: 65m
+        exp_alerts:
+          - exp_labels: {severity: warning, database: orders}
+            exp_annotations:
+              summary: The archive of orders has a new gap, or no base that leads to its end.
+              runbook: docs/alerts.md#graticulearchivegap
+  - interval: 1m
+    input_series:
+      - series: 'graticule_standby_lag_seconds{database="orders", instance="a"}'
+        values: 1x20 60+60x39
+    alert_rule_test:
+      - {alertname: GraticuleStandbyBehind, eval_time: 20m, exp_alerts: []}
+      - alertname: GraticuleStandbyBehind
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: critical, database: orders}
+            exp_annotations:
+              summary: The standby orders is over a minute behind its archive.
+              runbook: docs/alerts.md#graticulestandbybehind
