@@ -3,8 +3,10 @@ import { api, type Session } from "../api/console";
 import { clock, distinct, duration, plural, regionName } from "../ui/format";
 import { usePoll } from "../ui/hooks";
 import { Badge, Card, Empty, Listing, named, Notice, Region, Select, Stat, Table } from "../ui/widgets";
+import { Archives } from "./Archives";
 import { Constituents, constituentsOf, Health, isComposite } from "./Composite";
 import {
+  isStandby,
   loadEvents,
   loadReplicas,
   loadSurvivability,
@@ -71,6 +73,7 @@ export function ClusterView({ session }: { session: Session }) {
                   ))}
                 </Table>
               </Card>
+              {privileged && <Archives />}
               {privileged && (
                 <div class="columns">
                   <Events />
@@ -105,9 +108,15 @@ function Overview({ name, servers, replicas, survival }: DatabaseProps) {
         <Stat label="Servers available" hint={`in ${plural(distinct(servers.map((s) => s.region)).length, "region")}`}>
           {servers.filter((s) => s.alive).length} of {servers.length}
         </Stat>
-        <Stat label={`Leader of ${name}`} hint={leader ? regionName(leader.region) : "writes are unavailable"}>
-          <span aria-live="polite">{leader?.name ?? "None"}</span>
-        </Stat>
+        {isStandby(replicas) ? (
+          <Stat label={`Access to ${name}`} hint="a standby, until it is promoted">
+            Read only
+          </Stat>
+        ) : (
+          <Stat label={`Leader of ${name}`} hint={leader ? regionName(leader.region) : "writes are unavailable"}>
+            <span aria-live="polite">{leader?.name ?? "None"}</span>
+          </Stat>
+        )}
         <Stat
           label="Survives"
           hint={survival?.goal && `goal: ${survival.goal}${survival.satisfied ? "" : ", not met"}`}

@@ -1,5 +1,5 @@
 import { Badge, Card, Empty, Table } from "../ui/widgets";
-import type { Replica } from "./state";
+import { isStandby, isStuck, type Replica } from "./state";
 
 export const isComposite = (replicas: Replica[]) => replicas[0]?.type === "composite";
 
@@ -19,9 +19,11 @@ export function constituentsOf(composite: Replica, all: Replica[]): Constituent[
 
 export function Health({ replicas }: { replicas: Replica[] }) {
   if (replicas.every((r) => r.requestedStatus === "offline")) return <Badge>Stopped</Badge>;
-  if (!isComposite(replicas) && !replicas.some((r) => r.writer)) return <Badge tone="bad">No leader</Badge>;
+  if (isStandby(replicas)) {
+    if (replicas.some(isStuck)) return <Badge tone="bad">Not following</Badge>;
+  } else if (!isComposite(replicas) && !replicas.some((r) => r.writer)) return <Badge tone="bad">No leader</Badge>;
   return replicas.every((r) => r.currentStatus === "online") ? (
-    <Badge tone="good">Online</Badge>
+    <Badge tone="good">{isStandby(replicas) ? "Standby" : "Online"}</Badge>
   ) : (
     <Badge tone="warn">Degraded</Badge>
   );

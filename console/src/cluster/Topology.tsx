@@ -4,7 +4,7 @@ import { STATISTICS } from "../traces/LatencyChart";
 import { regionColor } from "../ui/colors";
 import { distinct, duration, plural } from "../ui/format";
 import { Badge, Region } from "../ui/widgets";
-import { copyProgress, roundTrip, type Replica, type Server } from "./state";
+import { copyProgress, isStandby, roundTrip, type Replica, type Server } from "./state";
 
 /** With more regions the cards wrap, and only the table shows round trips. */
 const LINKED_REGIONS = 4;
@@ -77,7 +77,8 @@ function RoleBadge({ server, replica }: { server: Server; replica?: Replica }) {
   if (!replica) return <Badge>No replica</Badge>;
   if (replica.writer) return <Badge tone="accent">Leader</Badge>;
   if (replica.currentStatus !== "online") return <Badge tone="warn">{replica.currentStatus}</Badge>;
-  return <Badge>{replica.role === "primary" ? "Follower" : "Secondary"}</Badge>;
+  if (replica.role !== "primary") return <Badge>Secondary</Badge>;
+  return <Badge>{isStandby([replica]) ? "Primary" : "Follower"}</Badge>;
 }
 
 function ServerTile({ server, replica, delays }: { server: Server; replica?: Replica; delays: StageLatency[] }) {

@@ -41,6 +41,31 @@ export interface ClusterEvent {
   message: string;
 }
 
+/** A row of dbms.archive.status(). */
+export interface Archive {
+  database: string;
+  uri: string;
+  uploader: string | null;
+  restorable: boolean;
+  firstTime: string | null;
+  lastTime: string | null;
+  lagSeconds: number | null;
+  gaps: string[];
+  encrypted: boolean;
+  error: string | null;
+}
+
+/** A row of dbms.archive.standbys(). */
+export interface Standby {
+  database: string;
+  pullURI: string;
+  lastCommittedTxn: number | null;
+  lastCommitTime: string | null;
+  sourceReadOnly: boolean | null;
+  lagSeconds: number | null;
+  error: string | null;
+}
+
 export const SURVIVES = { nothing: "No further loss", server: "Server loss", zone: "Zone loss", region: "Region loss" };
 
 const list = async <T>(statement: string) => ({ items: await readRecords<T>("system", statement) });
@@ -48,6 +73,14 @@ const list = async <T>(statement: string) => ({ items: await readRecords<T>("sys
 export const loadReplicas = () => list<Replica>("SHOW DATABASES YIELD *");
 export const loadSurvivability = () => list<Survivability>("CALL dbms.cluster.survivability()");
 export const loadEvents = () => list<ClusterEvent>("CALL dbms.cluster.events()");
+export const loadArchives = () => list<Archive>("CALL dbms.archive.status()");
+export const loadStandbys = () => list<Standby>("CALL dbms.archive.standbys()");
+
+/** A standby has a leader, but no writer. */
+export const isStandby = (replicas: Replica[]) => replicas[0]?.type === "replica";
+
+/** Whether the status message of a replica says that its standby is stuck, which every user may know. */
+export const isStuck = (replica: Replica) => replica.statusMessage.includes("not follow its archive");
 
 /** The shortest round trip in milliseconds between live servers of two regions. */
 export function roundTrip(servers: Server[], from: string, to: string): number | undefined {
