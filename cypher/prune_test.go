@@ -332,3 +332,58 @@ func TestAnOrderIsNotReadForARareValueOfAnotherNode(t *testing.T) {
 		t.Errorf("the plan is %s", p)
 	}
 }
+
+func TestDroppingRevisitsKeepsTheRows(t *testing.T) {
+	for seed := range uint64(10) {
+		d := newRewritten(t, seed)
+		n := 5 + d.IntN(8)
+		var parts []string
+		for i := range n {
+			parts = append(parts, fmt.Sprintf("(n%d%s {i: %d, w: %d})", i, d.pick("", ":S"), i, d.IntN(3)))
+		}
+		for k := range 2*n + 4 {
+			typ := []string{"R", "T", "Q"}[k%3]
+			parts = append(parts, fmt.Sprintf("(n%d)-[:%s {w: %d}]->(n%d)", d.IntN(n), typ, d.IntN(3), d.IntN(n)))
+		}
+		d.agree("CREATE " + strings.Join(parts, ", "))
+		hop := func(name, earlier string) string {
+			left, right, _ := strings.Cut(d.pick("- ->", "<- -", "- -"), " ")
+			typ := d.pick(":R", ":T", ":Q", ":R|T")
+			if d.IntN(6) == 0 {
+				return fmt.Sprintf("(()%s[%s]%s(%sy) WHERE %[4]sy.w <> %s){1,2}", left, typ, right, name, d.pick("0", "k", earlier))
+			}
+			if d.IntN(6) == 0 {
+				return left + "[" + name + typ + " {w: " + earlier + "}]" + right
+			}
+			return left + "[" + name + typ + "]" + right + d.pick("", "", "", "{0,2}", "{1,2}", "{1,3}", "{2}")
+		}
+		next := func(node string) string { return d.pick("("+node+")", "("+node+")", "("+node+") MATCH ("+node+")") }
+		for range 80 {
+			match := "MATCH " + d.pick("(a)", "(a:S)") + hop("p", "k") + next("b") + hop("q", "a.w") + next("c") +
+				hop("r", d.pick("a.w", "b.w")) + d.pick("(e)", "(e:S)", "(e {w: a.w})", "(e {w: k})", "(a) MATCH (e {i: 0})") +
+				d.pick("", "", "", " WHERE a.w <> e.w", " WHERE b.w > k", " WHERE (a)-[:T]->(e)", " WHERE b <> c")
+			d.agree("UNWIND [0, 1, 1] AS k " + d.pick(
+				match+" RETURN DISTINCT k, e.i",
+				match+" RETURN DISTINCT e.i ORDER BY e.i LIMIT 3",
+				match+" RETURN DISTINCT b.i, e.i",
+				match+" RETURN k, count(DISTINCT e), min(c.i)",
+				match+" RETURN k, count(e)",
+				"CALL (k) { "+match+" RETURN DISTINCT e } RETURN k, e.i",
+			))
+		}
+	}
+}
+
+func TestAPatternGoesOnOnceFromEachNode(t *testing.T) {
+	d := newDatabase(t)
+	mustRun(t, d, "CREATE (hub:Person {id: -1}) WITH hub UNWIND range(0, 499) AS i "+
+		"CREATE (hub)<-[:BY]-(:Post {id: i}), (hub)-[:KNOWS]->(:Person {id: i})<-[:BY]-(:Post {id: 500 + i})")
+	for _, query := range []string{
+		"MATCH (:Post)-[:BY]->(a)((x)-[:KNOWS]->(y) WHERE y.id <> 2){1,2}(b) RETURN count(DISTINCT b)",
+		"MATCH (:Post)-[:BY]->(a) MATCH (a)-[:KNOWS]-{0,2}(b) MATCH (b)<-[:BY]-(p) RETURN DISTINCT p.id",
+	} {
+		if rows := profiledRows(t, d, query, nil); rows > 20_000 {
+			t.Errorf("%s makes %d rows", query, rows)
+		}
+	}
+}

@@ -126,6 +126,7 @@ func (b *builder) find(a action) {
 // stands for the rest of the order.
 func (b *builder) solve(o *order, i int) bool {
 	a := o.actions[i]
+	b.dropRevisits(o.actions[i:])
 	x := b.absorbing(a.rel)
 	for _, s := range x.conditions() {
 		b.reads(s.deps)
@@ -162,7 +163,7 @@ func (b *builder) solve(o *order, i int) bool {
 	if !pruned {
 		step = op{name: x.operator(a), details: details, rows: a.rows, build: b.expand(x, a, earlier, onPath), many: b.expandMany(x, a, earlier)}
 		step = b.avoidingDense(step, x, a, earlier)
-	} else if i == len(o.actions)-1 && at > 0 && b.startsForgotten(x, a) {
+	} else if at > 0 && b.startsForgotten(x, a, o.actions[i+1:]) {
 		b.ops[0] = covering(b.ops[0], x)
 	}
 	b.ops = append(b.ops, step)

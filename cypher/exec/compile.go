@@ -117,6 +117,7 @@ type Result struct {
 	ended bool
 	shut  bool
 	rows  *resultRows // fetched from the run, not handed out yet
+	batch resultRows  // what rows points to
 	Rows  int64       // rows handed out so far
 }
 
@@ -151,7 +152,8 @@ func (p *Plan) Start(ctx context.Context, env Environment) (*Result, error) {
 	if missing != nil {
 		return nil, status.InVersion(p.version, MissingParameters(missing, r.params.Keys()))
 	}
-	res := &Result{run: r, plan: p, rows: &resultRows{}}
+	res := &Result{run: r, plan: p}
+	res.rows = &res.batch
 	return res, nil
 }
 

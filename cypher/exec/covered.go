@@ -17,6 +17,9 @@ type coverage struct {
 	held     int64  // bytes
 }
 
+// coveredBytes is what is counted for each node of a coverage.
+const coveredBytes = 32
+
 // begin returns the coverage for the next search, or nil for the first, which is often the only one.
 func (c *coverage) begin() *coverage {
 	if c == nil {
@@ -48,7 +51,7 @@ func (c *coverage) uncovered(r *run, x *patternRel, depth int64, nodes []graph.N
 		table.set(id, int32(depth))
 		return false
 	})
-	bytes := int64(len(table.ids)-before) * 32
+	bytes := int64(len(table.ids)-before) * coveredBytes
 	if err := r.grow(bytes); err != nil {
 		return nil, err
 	}
@@ -56,8 +59,9 @@ func (c *coverage) uncovered(r *run, x *patternRel, depth int64, nodes []graph.N
 	return nodes, nil
 }
 
-// startsForgotten tells whether all that is solved before x, the last part of the pattern, is read by nothing after it.
-func (b *builder) startsForgotten(x *patternRel, a action) bool {
+// startsForgotten tells whether all that is solved before x is read by nothing after it. rest are the actions
+// after that of x.
+func (b *builder) startsForgotten(x *patternRel, a action, rest []action) bool {
 	solved := func(slots map[int]bool) bool {
 		return slices.ContainsFunc(slices.Collect(maps.Keys(slots)), func(s int) bool { return b.own[s] && b.have[s] })
 	}
@@ -65,24 +69,25 @@ func (b *builder) startsForgotten(x *patternRel, a action) bool {
 		return false // a search covers the way back to its start without handing that on, since it is no trail
 	}
 	conditions := slices.Concat(x.conditions(), x.end(a.haveFrom).conditions())
-	if !b.whole || x.end(!a.haveFrom).bound || len(b.p.paths)+len(b.p.lengths) > 0 || joins(b.ops) ||
-		solved(b.p.needed) || solved(x.reads) || slices.ContainsFunc(conditions, func(s seek) bool { return solved(s.deps) }) {
+	later, known := b.stillRead(rest)
+	if !known || len(later) > 0 || x.end(!a.haveFrom).bound ||
+		solved(x.reads) || slices.ContainsFunc(conditions, func(s seek) bool { return solved(s.deps) }) {
 		return false
 	}
 	for i, pr := range b.p.preds {
-		if (!b.used[i] || pr.deps[x.slot]) && solved(pr.deps) {
+		if b.used[i] && pr.deps[x.slot] && solved(pr.deps) {
 			return false
 		}
 	}
 	return true
 }
 
-// covering gives the searches for x one coverage for each row that enters the first step of the pattern.
-func covering(first op, x *patternRel) op {
+// covering gives x, a *patternRel or *revisits, one coverage for each row that enters the first step of the pattern.
+func covering(first op, x any) op {
 	scope := func(r *run, solve push) push {
 		return func(f frame) error {
 			if r.coverages == nil {
-				r.coverages = map[*patternRel]*coverage{}
+				r.coverages = map[any]*coverage{}
 			}
 			outer, c := r.coverages[x], &coverage{}
 			r.coverages[x] = c

@@ -32,7 +32,7 @@
 //	Pattern planning   pattern.go query.go statistics.go order.go build.go steps.go disjunction.go joinmatches.go
 //	                   demand.go pathpredicates.go listsizes.go
 //	Scans and seeks    access.go indexes.go seeks.go either.go ordered.go search.go
-//	Expansions, joins  expand.go intersect.go join.go hashjoin.go rescan.go dense.go
+//	Expansions, joins  expand.go intersect.go join.go hashjoin.go rescan.go dense.go revisits.go
 //	Paths              quantified.go every.go reach.go prune.go covered.go detour.go shortest.go selector.go automaton.go
 //	Counting matches   countstore.go countplan.go countpaths.go countpairs.go countsieve.go countclasses.go countlabel.go
 //	Projection         project.go sinks.go sort.go distinct.go group.go orderedgroups.go fold.go

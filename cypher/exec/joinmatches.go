@@ -11,6 +11,7 @@ import (
 //
 //	MATCH (a) MATCH (b) MATCH (a)-->(b)      the first two alone would give all pairs of nodes
 //	MATCH (a:Post) MATCH (a)-->(t {id: 1})   the best start is in the second
+//	MATCH (a)-[*]->(b) MATCH (b)-->(c) RETURN DISTINCT c      each b would be expanded for each a
 //
 // Relationships still have to differ only within the clause they were written in.
 func (c *compiler) joinMatches(q *ast.SingleQuery) *ast.SingleQuery {
@@ -49,11 +50,13 @@ func joinLoneNodes(all []ast.Clause) (clauses []ast.Clause) {
 // joinedElementsMax bounds a joined pattern to what is planned exhaustively.
 const joinedElementsMax = 20
 
-// joinNarrowing joins each clause that has conditions of its own with the run of MATCH clauses before it.
+// joinNarrowing joins each clause that has conditions of its own with the run of MATCH clauses before it. So it does
+// with the clauses around a walk whose rows end in DISTINCT.
 func (c *compiler) joinNarrowing(all []ast.Clause) (clauses []ast.Clause) {
-	for _, cl := range all {
+	for i, cl := range all {
 		clauses = append(clauses, cl)
-		for n := len(clauses); n >= 2 && narrows(clauses[n-2], clauses[n-1]); n-- {
+		distinct := i+1 < len(all) && isDistinct(all[i+1])
+		for n := len(clauses); n >= 2 && narrows(clauses[n-2], clauses[n-1], distinct); n-- {
 			if c.clauseOf == nil {
 				c.clauseOf = map[*ast.PathPattern]int{}
 			}
@@ -69,8 +72,28 @@ func (c *compiler) joinNarrowing(all []ast.Clause) (clauses []ast.Clause) {
 	return clauses
 }
 
-// narrows tells whether the second of two clauses has conditions, and can be solved together with the first.
-func narrows(first, second ast.Clause) bool {
+func isDistinct(cl ast.Clause) bool {
+	switch cl := cl.(type) {
+	case *ast.With:
+		return cl.Distinct
+	case *ast.Return:
+		return cl.Distinct
+	}
+	return false
+}
+
+func hasWalk(part *ast.PathPattern) bool {
+	for _, el := range part.Elements {
+		if r, ok := el.(*ast.RelPattern); ok && (r.Length != nil || r.Quantifier != nil) {
+			return true
+		}
+	}
+	return false
+}
+
+// narrows tells whether two clauses can be solved together, and may gain from it: the second has conditions, or one
+// has a walk and their rows end in DISTINCT.
+func narrows(first, second ast.Clause, distinct bool) bool {
 	if !movable(first) || !movable(second) {
 		return false
 	}
@@ -100,7 +123,8 @@ func narrows(first, second ast.Clause) bool {
 		conditions = true
 		ok = ok && !ast.Any(e, func(e ast.Expr) bool { return failsOn(e, both) })
 	})
-	return ok && conditions && size <= joinedElementsMax
+	walks := distinct && slices.ContainsFunc(slices.Concat(a.Pattern.Parts, b.Pattern.Parts), hasWalk)
+	return ok && (conditions || walks) && size <= joinedElementsMax
 }
 
 // failsOn tells whether e itself may fail for some values of the variables. The earlier clause may be what keeps

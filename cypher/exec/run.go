@@ -126,7 +126,7 @@ type run struct {
 	plans      map[*pattern]*planned // of patterns whose rows are to come in order
 	listSizes  map[int]int           // of the lists of IN that were measured, by their numbers
 	arrivals   map[*orderWish]*arrival
-	coverages  map[*patternRel]*coverage
+	coverages  map[any]*coverage
 	weight     int64 // how many rows the one on its way stands for
 	writes     bool  // the statement may write
 	serial     bool  // no part of it may run on several cores
