@@ -10,7 +10,8 @@ import (
 
 // BenchmarkOneRule reports how much longer reads take under one rule, which hides a tenth of the nodes, than without.
 // "first" is a user's first read, "still" a later one, and "changing" one after a commit that has hidden a node and
-// revealed another. "writable" is "changing" in a transaction that may write.
+// revealed another. "writable" is "changing" in a transaction that may write. "no-rule" compares a user who may read
+// everything with the bare store.
 func BenchmarkOneRule(b *testing.B) {
 	d := open(b, "CREATE INDEX FOR (n:Doc) ON (n.i)", "CREATE FULLTEXT INDEX texts FOR (n:Doc) ON EACH [n.text]",
 		`UNWIND range(0, 99999) AS i CREATE (:Doc {i: i, score: i % 97, text: 'w' + i % 500,
@@ -32,15 +33,18 @@ func BenchmarkOneRule(b *testing.B) {
 		{"count", "MATCH (n:Doc) RETURN count(n)"},
 		{"degrees", "MATCH (n:Doc) RETURN max(COUNT { (n)-->() })"},
 	} {
-		for _, mode := range []string{"first", "still", "changing", "writable"} {
+		for _, mode := range []string{"first", "still", "changing", "writable", "no-rule"} {
 			b.Run(read[0]+"/"+mode, func(b *testing.B) {
 				var times [2][]time.Duration
-				eu := granted(b, rule...)
+				pair := [2]*Rights{all, granted(b, rule...)}
+				if mode == "no-rule" {
+					pair = [2]*Rights{nil, all}
+				}
 				for b.Loop() {
 					if mode == "first" {
-						eu = granted(b, rule...)
+						pair[1] = granted(b, rule...)
 					}
-					for i, as := range []*Rights{all, eu} {
+					for i, as := range pair {
 						if mode == "changing" || mode == "writable" {
 							if _, err := run(d, nil, fmt.Sprintf(swap, 1+r.IntN(9999))); err != nil {
 								b.Fatal(err)
