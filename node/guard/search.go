@@ -45,13 +45,14 @@ func (r *reader) searchView(ctx context.Context, x graph.Index, query string, o 
 	for _, key := range x.Properties {
 		part.fields = append(part.fields, r.decisionsOf(x).read(key))
 	}
+	size := r.covered(x)
 	statistics, err := total[*fulltext.Statistics]{
-		key: x.ID, size: r.covered(x), compute: part.statistics, update: part.update,
+		key: x.ID, size: size, compute: part.statistics, update: part.update,
 	}.of(r)
 	if err != nil && !errors.Is(err, errStartOver) { // else the search waits for the index, and takes the statistics
 		return nil, err
 	}
-	r.tableOf(part.fields[0], memoAfter) // the postings are asked about one by one, and more than once
+	r.tableOf(part.fields[0], int(min(size, borrowAfter))) // postings are asked about one by one, so a memo pays at once
 	var failed error
 	view := fulltext.View{Visible: part.visible(r, &failed), Statistics: statistics}
 	hits, err := r.store.SearchTextIn(ctx, &view, x.ID, query, o)
