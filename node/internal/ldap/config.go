@@ -35,7 +35,7 @@ const (
 type Config struct {
 	Host                           string // comma-separated servers, tried in order
 	StartTLS                       bool
-	Referral                       string // default ReferralIgnore, unlike Neo4j: following sends passwords to servers that the directory names
+	Referral                       string // default ReferralIgnore, unlike in Neo4j: following passes passwords on
 	ConnectionTimeout, ReadTimeout time.Duration
 
 	UserDNTemplate     string
