@@ -177,18 +177,24 @@ func checkLargeArchive(ctx context.Context, o options) error {
 		defer func() { _ = os.Unsetenv("GOMEMLIMIT") }()
 		return withCluster(ctx, o, []int{0}, func(c *cluster) error {
 			step := func(text string) error {
-				began := time.Now()
-				rows, err := query(ctx, c.routed, "system", text, params{"uri": uri})
-				log.Printf("%s: %d rows in %v", text, len(rows), time.Since(began).Round(time.Second))
-				return err
+				log.Print(text)
+				return retry(ctx, time.Hour, text, func(ctx context.Context) error {
+					_, err := query(ctx, c.routed, "system", text, params{"uri": uri})
+					return err
+				})
 			}
+			// Each step may be repeated: on a busy machine the driver gives a connection up after some seconds.
+			const load = "MATCH (n:Large) WITH count(n) AS nodes WHERE nodes = $before UNWIND $values AS v CREATE (:Large {v: v})"
 			commits := o.megabytes << 20 / (perCommit * nodeBytes)
 			for i := range commits {
 				values := make([]any, perCommit)
 				for j := range values {
 					values[j] = noise(nodeBytes)
 				}
-				_, err := query(ctx, c.routed, "neo4j", "UNWIND $values AS v CREATE (:Large {v: v})", params{"values": values})
+				err := retry(ctx, time.Hour, "load", func(ctx context.Context) error {
+					_, err := query(ctx, c.routed, "neo4j", load, params{"values": values, "before": i * perCommit})
+					return err
+				})
 				if err == nil && i == commits*3/4 {
 					err = step("ALTER DATABASE neo4j SET OPTION archiveURI $uri")
 				}
@@ -196,20 +202,28 @@ func checkLargeArchive(ctx context.Context, o options) error {
 					return err
 				}
 			}
-			for _, text := range []string{
-				"CALL dbms.archive.flush('neo4j', 3600)", "DROP DATABASE neo4j WAIT", // for the disk's sake
-				"CREATE DATABASE copy OPTIONS {seedURI: $uri} WAIT 3600 SECONDS",
-			} {
+			for _, text := range []string{"CALL dbms.archive.flush('neo4j', 3600)", "DROP DATABASE neo4j IF EXISTS WAIT"} { // for the disk's sake
 				if err := step(text); err != nil {
 					return err
 				}
 			}
-			rows, err := query(ctx, c.routed, "copy", "MATCH (n:Large) RETURN count(n)", nil)
-			if err != nil || rows[0].Values[0] != int64(commits*perCommit) {
-				return fmt.Errorf("the copy has %v nodes (%v), want %d", rows, err, commits*perCommit)
+			restore := exec.CommandContext(ctx, c.binary, "restore", "--from-path", uri, "--as", "copy", "--progress", "30s",
+				"--to", c.servers[0].http, "--username", user, "--password", password)
+			restore.Stdout, restore.Stderr = os.Stdout, os.Stderr
+			if err := restore.Run(); err != nil {
+				return err
+			}
+			if err := retry(ctx, recoveryTimeout, "count the nodes", func(ctx context.Context) error {
+				rows, err := query(ctx, c.routed, "copy", "MATCH (n:Large) RETURN count(n)", nil)
+				if err == nil && rows[0].Values[0] != int64(commits*perCommit) {
+					return fmt.Errorf("the copy has %v, want %d", rows[0].Values[0], commits*perCommit)
+				}
+				return err
+			}); err != nil {
+				return err
 			}
 			server := c.servers[0].process
-			if err := errors.Join(step("DROP DATABASE copy WAIT"), c.servers[0].kill(), withinMemory("the server", server)); err != nil {
+			if err := errors.Join(step("DROP DATABASE copy IF EXISTS WAIT"), c.servers[0].kill(), withinMemory("the server", server)); err != nil {
 				return err
 			}
 			drill := exec.CommandContext(ctx, c.binary, "backup", "drill", uri, "--scratch", c.dir, "--progress", "30s")
