@@ -104,7 +104,7 @@ def test_one_release(kubelet, s3, providers, tmp_path):
         eventually(lambda: write_and_read(driver))
         with checked_load(driver):
             install("db", **values, settings={"db.transaction.timeout": "1h"} | providers.settings)
-            eventually(kubelet.sync)
+            eventually(kubelet.sync, 600)  # four restarts in turn
         assert len(kubelet.started) == 8 and kubelet.most_primaries_stopping == 1
         assert rows(driver, "SHOW SETTINGS 'db.transaction.timeout' YIELD value", "neo4j") == [["1h"]]
         assert whoami(f"neo4j+s://{host}", providers, ca) == ["ada", LDAP_USER]
