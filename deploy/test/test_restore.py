@@ -13,6 +13,7 @@ SETUP = [
     "CREATE DATABASE `far-away` TOPOLOGY 1 PRIMARY OPTIONS {allowedRegions: ['r2']} WAIT",
     "ALTER DATABASE `far-away` SET ACCESS READ ONLY SET DEFAULT LANGUAGE CYPHER 25",
     "CREATE ALIAS shop FOR DATABASE orders PROPERTIES {owner: 'sales', tier: 1}",
+    "CREATE ALIAS distant FOR DATABASE `far-away`",
     "CREATE ROLE clerk AS COPY OF reader",
     "DENY READ {pin} ON GRAPH orders TO clerk",
     "REVOKE LOAD ON ALL DATA FROM PUBLIC",
@@ -46,6 +47,8 @@ def rebuild(tmp_path, location, cards, env):
             rows(admin, fill, "orders", n=start)
         eventually(lambda: first not in run(*backup, *login, env=env))  # names differ from the next second on
         run(BINARY, "backup", "check", first, env=env, fails=True)
+        by_alias = [BINARY, "backup", "distant", "--from", http, "--to-path", tmp_path / "single"]
+        assert "database far-away" in run(*by_alias, *login)
         assert "403" in run(*backup, "-u", "rita", "-p", "reads only", env=env, fails=True)
         expected = [rows(admin, *query) for query in CONTENT]
 

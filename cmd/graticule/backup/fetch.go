@@ -143,10 +143,15 @@ func (o *options) download(ctx context.Context, server *httpclient.Client, datab
 	if !errors.As(err, &refusal) || refusal.Code != http.StatusMisdirectedRequest {
 		return body, server, err
 	}
+	name := strings.ToLower(database)
+	aliased, _ := server.System(ctx, "SHOW DATABASES YIELD name, aliases WHERE $name IN aliases RETURN name", map[string]any{"name": name})
+	if len(aliased) > 0 { // if the server does not answer, the next question reports that
+		name = aliased[0].Text("name")
+	}
 	hosts, lookup := server.System(ctx,
 		"SHOW SERVERS YIELD httpAddress, httpsAddress, hosting, modeConstraint WHERE $name IN hosting "+
 			"RETURN httpAddress, httpsAddress ORDER BY modeConstraint <> 'SECONDARY'",
-		map[string]any{"name": strings.ToLower(database)})
+		map[string]any{"name": name})
 	failures := []error{err, lookup}
 	for _, host := range hosts {
 		other := server.At(server.Address(host))
