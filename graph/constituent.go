@@ -28,7 +28,7 @@ type Constituent struct {
 
 // Export returns v with all its entities marked. They must have their content at hand, and are not changed.
 func (c Constituent) Export(v Value) Value {
-	if !holdsEntity(v) {
+	if !HoldsEntity(v) {
 		return v
 	}
 	switch v.kind {
@@ -87,19 +87,20 @@ func (c Constituent) exportEnd(n *Node) *Node {
 	return c.Export(NodeOf(n)).AsNode()
 }
 
-func holdsEntity(v Value) bool {
+// HoldsEntity reports whether v is or contains a node, a relationship or a path.
+func HoldsEntity(v Value) bool {
 	switch v.kind {
 	case KindNode, KindRel, KindPath:
 		return true
 	case KindList:
 		for _, item := range v.AsList() {
-			if holdsEntity(item) {
+			if HoldsEntity(item) {
 				return true
 			}
 		}
 	case KindMap:
 		for i := range v.AsMap().Len() {
-			if _, item := v.AsMap().At(i); holdsEntity(item) {
+			if _, item := v.AsMap().At(i); HoldsEntity(item) {
 				return true
 			}
 		}

@@ -187,18 +187,10 @@ func (c *triggerCall) definition() (Trigger, error) {
 	if t.Params.Kind() != graph.KindMap {
 		return t, illegal("The params of a trigger must be a map.")
 	}
-	if holdsEntity(t.Params) || holdsEntity(t.Selector) {
+	if graph.HoldsEntity(t.Params) || graph.HoldsEntity(t.Selector) {
 		return t, illegal("The selector and params of a trigger cannot hold nodes, relationships or paths.")
 	}
 	return t, nil
-}
-
-func holdsEntity(v graph.Value) bool {
-	if v.Kind() == graph.KindMap {
-		return slices.ContainsFunc(v.AsMap().Keys(), func(key string) bool { return holdsEntity(option(v.AsMap(), key)) })
-	}
-	return v.Kind() == graph.KindNode || v.Kind() == graph.KindRel || v.Kind() == graph.KindPath ||
-		slices.ContainsFunc(v.AsListOrNil(), holdsEntity)
 }
 
 func (c *triggerCall) drop() ([][]graph.Value, error) {

@@ -414,6 +414,9 @@ func (r *run) hydrate(v graph.Value) (graph.Value, error) {
 			}
 		}
 	case graph.KindMap:
+		if !graph.HoldsEntity(v) {
+			return v, nil
+		}
 		m := v.AsMap()
 		out := graph.NewMap(m.Len())
 		for i := range m.Len() {
