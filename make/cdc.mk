@@ -9,5 +9,8 @@ build/cdc/ready:
 cdc-test: build build/cdc/ready ## GraphQL subscriptions across a killed leader, and the Kafka connector's statements over Bolt 4.4
 	node e2e/cdc/clients.mjs
 
-bench-cdc: ## events a second through graticule cdc
-	go test ./cmd/graticule/cdc -run '^$$' -bench Follow -benchtime 3x
+bench-cdc: build ## what capture costs commits, and how fast changes are read
+	go test ./node -run '^$$' -bench 'CaptureCommits/(create|update)' -benchtime 10000x
+	go test ./node -run '^$$' -bench CaptureCommits/hot -benchtime 640x
+	go test ./node -run '^$$' -bench CaptureReads
+	$(SCALE) -run '^$$' -bench ChangesThroughTheCommand -benchtime 3x

@@ -9,6 +9,7 @@ import (
 	"io"
 	"net/url"
 	"os"
+	"runtime"
 	"strings"
 	"time"
 	_ "time/tzdata" // the driver loads named zones, also where the system has none
@@ -24,7 +25,7 @@ type options struct {
 	interval                          time.Duration
 }
 
-// Command returns the cdc command. Running it sets the process's time zone to UTC.
+// Command returns the cdc command. Running it sets the process's time zone to UTC, and holds it to one thread.
 func Command() *cobra.Command {
 	o := &options{}
 	c := &cobra.Command{
@@ -41,6 +42,8 @@ It retries while servers fail; a neo4j:// address lets it change to another one.
 			if time.Local != time.UTC {
 				time.Local = time.UTC
 			}
+			// The driver starts three goroutines for each row, and waits for each. On one thread that wakes no other.
+			defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 			if len(args) > 0 && o.database != "" && o.database != args[0] {
 				return errors.New("name the database once: as the argument or with --database")
 			}

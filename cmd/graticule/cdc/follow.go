@@ -28,6 +28,9 @@ type follower struct {
 	log      io.Writer
 	line     []byte
 
+	txID     any    // of the last line; nil in a snapshot
+	metadata []byte // of that transaction, as JSON
+
 	position string // of the last line in out
 	saved    string // in the cursor file
 }
@@ -135,7 +138,7 @@ func (f *follower) poll(ctx context.Context) (events int, err error) {
 		}
 		const query = "CALL db.cdc.query($from, $selectors) YIELD id, txId, seq, metadata, event RETURN id, txId, seq, metadata, event"
 		err = eachRow(ctx, tx, query, map[string]any{"from": f.position, "selectors": f.selected}, func(row []any) error {
-			if err := f.print(row...); err != nil {
+			if err := f.print(row[0], row[1], row[2], row[3], row[4]); err != nil {
 				return err
 			}
 			f.position, _ = row[0].(string)
@@ -154,14 +157,15 @@ func (f *follower) poll(ctx context.Context) (events int, err error) {
 	return events, err
 }
 
-var columns = [...]string{`{"id":`, `,"txId":`, `,"seq":`, `,"metadata":`, `,"event":`}
-
-func (f *follower) print(row ...any) error {
-	f.line = f.line[:0]
-	for i, name := range columns {
-		f.line = appendJSON(append(f.line, name...), row[i])
+func (f *follower) print(id, txID, seq, metadata, event any) error {
+	if f.metadata == nil || txID != f.txID {
+		f.txID, f.metadata = txID, appendJSON(f.metadata[:0], metadata)
 	}
-	f.line = append(f.line, "}\n"...)
+	line := appendJSON(append(f.line[:0], `{"id":`...), id)
+	line = appendJSON(append(line, `,"txId":`...), txID)
+	line = appendJSON(append(line, `,"seq":`...), seq)
+	line = append(append(line, `,"metadata":`...), f.metadata...)
+	f.line = append(appendJSON(append(line, `,"event":`...), event), "}\n"...)
 	if len(f.line) > f.out.Available() { // each write ends with a whole line, also if the process is killed after it
 		_ = f.out.Flush() // the next write fails too
 	}

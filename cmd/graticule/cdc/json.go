@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -28,9 +27,9 @@ func appendJSON(dst []byte, v any) []byte {
 	case float64:
 		return appendFloat(dst, v)
 	case string:
-		if !strings.ContainsFunc(v, func(r rune) bool { return r < ' ' || r > '~' || r == '"' || r == '\\' }) {
-			return append(append(append(dst, '"'), v...), '"')
-		}
+		return appendString(dst, v)
+	case bool:
+		return strconv.AppendBool(dst, v)
 	case []any:
 		dst = append(dst, '[')
 		for i, item := range v {
@@ -38,11 +37,14 @@ func appendJSON(dst []byte, v any) []byte {
 		}
 		return append(dst, ']')
 	case map[string]any:
-		keys := slices.AppendSeq(make([]string, 0, 16), maps.Keys(v))
+		keys := make([]string, 0, 16)
+		for key := range v {
+			keys = append(keys, key)
+		}
 		slices.Sort(keys)
 		dst = append(dst, '{')
 		for i, key := range keys {
-			dst = appendJSON(append(appendJSON(appendComma(dst, i), key), ':'), v[key])
+			dst = appendJSON(append(appendString(appendComma(dst, i), key), ':'), v[key])
 		}
 		return append(dst, '}')
 	case dbtype.Point2D:
@@ -51,13 +53,23 @@ func appendJSON(dst []byte, v any) []byte {
 		return appendJSON(dst, map[string]any{"srid": int64(v.SpatialRefId), "x": v.X, "y": v.Y, "z": v.Z})
 	}
 	if t := temporalOf(v); !t.IsNull() {
-		return appendJSON(dst, temporal.Format(t))
+		return appendString(dst, temporal.Format(t))
 	}
-	b, err := json.Marshal(v) // booleans, byte arrays and strings with escapes
+	b, err := json.Marshal(v) // byte arrays
 	if err != nil {
-		return appendJSON(dst, fmt.Sprint(v))
+		return appendString(dst, fmt.Sprint(v))
 	}
 	return append(dst, b...)
+}
+
+func appendString(dst []byte, s string) []byte {
+	for i := range len(s) {
+		if c := s[i]; c < ' ' || c > '~' || c == '"' || c == '\\' {
+			escaped, _ := json.Marshal(s) // which takes any string
+			return append(dst, escaped...)
+		}
+	}
+	return append(append(append(dst, '"'), s...), '"')
 }
 
 func appendComma(dst []byte, i int) []byte {
