@@ -18,6 +18,7 @@ type element struct {
 type mirror struct {
 	elements map[string]element
 	txn, seq int64 // of the last event
+	applied  int64 // events since the snapshot
 }
 
 // readGraph returns all that a transaction sees.
@@ -48,7 +49,7 @@ func (m *mirror) apply(txn, seq int64, event params) error {
 	if (txn != m.txn || seq != m.seq+1) && (txn <= m.txn || seq != 0) {
 		return fmt.Errorf("event %d/%d follows %d/%d", txn, seq, m.txn, m.seq)
 	}
-	m.txn, m.seq = txn, seq
+	m.txn, m.seq, m.applied = txn, seq, m.applied+1
 	id, state := event["elementId"].(string), event["state"].(params)
 	e, exists := m.elements[id]
 	before, _ := state["before"].(params)

@@ -20,6 +20,7 @@ type consumer struct {
 
 	mirror
 	databases []string // ids; the mirror is of the last
+	loadedAt  string   // the position of its snapshot
 	cursor    string
 	server    int
 
@@ -119,6 +120,7 @@ func (c *consumer) load(run runner) error {
 	cursor, err := text(run, "CALL db.cdc.current()")
 	if err == nil {
 		c.databases, c.cursor, c.mirror = append(c.databases, database), cursor, mirror{elements: elements}
+		c.loadedAt = cursor
 	}
 	return err
 }
@@ -179,6 +181,9 @@ func (c *consumer) judge(ctx context.Context) error {
 		}
 		return err
 	})
+	if err == nil && c.violation == nil {
+		err = c.compareStreams(ctx)
+	}
 	log.Printf("the consumer loaded %d snapshots and %d events in %d polls, and compared %d times; errors: %v",
 		len(c.databases), c.events, c.polls, c.comparisons, c.errors)
 	if c.errors["ScanFailure"] > 0 && c.op.logged("captured changes are lost") == 0 {
@@ -186,6 +191,41 @@ func (c *consumer) judge(ctx context.Context) error {
 	}
 	if err = errors.Join(err, c.violation); err != nil {
 		return fmt.Errorf("change data capture: %w", err)
+	}
+	return nil
+}
+
+// compareStreams reads the whole stream again at every server, whose replica may since have been copied or restarted.
+func (c *consumer) compareStreams(ctx context.Context) error {
+	const digest = `CALL db.cdc.query($from) YIELD id, txId, metadata, event WHERE txId <= $last
+		RETURN count(*), apoc.util.md5(collect(id + apoc.convert.toJson([metadata, event])))`
+	var first []any
+	for _, server := range c.op.servers {
+		var rows []*neo4j.Record
+		err := retry(ctx, recoveryTimeout, fmt.Sprint("read all changes at server ", server.index), func(ctx context.Context) error {
+			s := server.driver.NewSession(ctx, neo4j.SessionConfig{DatabaseName: "neo4j", AccessMode: neo4j.AccessModeRead})
+			defer func() { _ = s.Close(ctx) }()
+			_, err := transact(ctx, s, true, nil, func(run runner) (err error) {
+				if _, err = run("CALL db.cdc.query($from)", params{"from": c.cursor}); err == nil { // waits for the cursor
+					rows, err = run(digest, params{"from": c.loadedAt, "last": c.txn})
+				}
+				return err
+			})
+			if e, ok := errors.AsType[*neo4j.Neo4jError](err); ok && e.Title() == "ScanFailure" {
+				c.errors[e.Title()]++
+				return nil
+			}
+			return err
+		})
+		switch {
+		case err != nil:
+			return err
+		case len(rows) == 0:
+		case rows[0].Values[0] != c.applied || first != nil && !slices.Equal(rows[0].Values, first):
+			return fmt.Errorf("server %d has the events %v; another has %v, and the mirror took %d", server.index, rows[0].Values, first, c.applied)
+		default:
+			first = rows[0].Values
+		}
 	}
 	return nil
 }
