@@ -223,11 +223,13 @@ func (p *Prepared) showFunctions(filter string) ([]ShowColumn, [][]graph.Value) 
 		rows = append(rows, []graph.Value{graph.String(f.Name), graph.String(f.Category), graph.String(f.Description), graph.String(f.Signature), graph.True, graph.List(arguments),
 			graph.String(f.Returns), graph.Bool(f.Aggregating), graph.Null, graph.Null, graph.Bool(f.IsDeprecated), textOrNull(f.DeprecatedBy)})
 	}
-	for name, f := range p.engine.lib.Functions {
-		if !builtIn[name] && (strings.HasPrefix(name, "apoc.") || strings.HasPrefix(name, "gds.")) {
+	_, lib := p.library(p.stmt)
+	for name, f := range lib.Functions {
+		onComposite := strings.HasPrefix(name, "graph.")
+		if !builtIn[name] && (onComposite || strings.HasPrefix(name, "apoc.") || strings.HasPrefix(name, "gds.")) {
 			inputs, _ := (&exec.Procedure{Signature: f.Signature}).Parameters()
 			_, returns, _ := strings.Cut(f.Signature, ") :: ")
-			rows = append(rows, []graph.Value{graph.String(f.Name), graph.String(f.Category), graph.String(f.Description), graph.String(f.Signature), graph.False, described(inputs), graph.String(returns), graph.Bool(f.Gathers > 0 || f.Fold != nil), graph.Null, graph.Null, graph.False, graph.Null})
+			rows = append(rows, []graph.Value{graph.String(f.Name), graph.String(f.Category), graph.String(f.Description), graph.String(f.Signature), graph.Bool(onComposite), described(inputs), graph.String(returns), graph.Bool(f.Gathers > 0 || f.Fold != nil), graph.Null, graph.Null, graph.False, graph.Null})
 		}
 	}
 	switch filter {

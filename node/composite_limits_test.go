@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"runtime"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -11,7 +12,7 @@ import (
 	"graticule/node"
 )
 
-func TestTheOuterScopeKeepsToItsServersLimits(t *testing.T) {
+func TestCompositeStatementsKeepToLimits(t *testing.T) {
 	s := startShop(t, func(_ int, cfg *node.Config) { cfg.Memory.Transaction = 4 << 20 })
 
 	t.Run("only values that may be stored in its region spill", func(t *testing.T) {
@@ -20,6 +21,25 @@ func TestTheOuterScopeKeepsToItsServersLimits(t *testing.T) {
 			"CALL () { USE shop.ap"+sorted, "[[30000]]",
 			"CALL () { USE shop.eu"+sorted, "MemoryPoolOutOfMemoryError",
 			"CALL () { USE graph.byName($eu)"+sorted, "MemoryPoolOutOfMemoryError")
+	})
+
+	t.Run("a stopped composite rolls its transactions back", func(t *testing.T) {
+		session := s.session(neo4j.SessionConfig{})
+		tx, err := session.BeginTransaction(t.Context())
+		if err == nil {
+			_, err = tx.Run(t.Context(), "USE shop.eu CREATE (:Late)", nil)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		s.admin("STOP DATABASE shop WAIT")
+		if got := printedOutcome(nil, tx.Commit(t.Context())); !strings.HasPrefix(got, "DatabaseUnavailable") {
+			t.Errorf("commit: %s", got)
+		}
+		s.admin("START DATABASE shop WAIT")
+		s.expect(t, session, "USE shop.eu MATCH (n:Late) RETURN count(n)", "[[0]]")
+		s.expect(t, s.session(neo4j.SessionConfig{DatabaseName: "system"}),
+			"CALL dbms.recreateDatabase('shop')", "InvalidTargetDatabaseError 42N06")
 	})
 
 	t.Run("heavy ones take turns", func(t *testing.T) {

@@ -134,6 +134,7 @@ func (s *shop) testUse(t *testing.T, session neo4j.SessionWithContext) {
 		"CYPHER 25 UNWIND [1, 2] AS i CALL (i) { UNWIND [1, 2] AS j RETURN j NEXT USE shop.us RETURN sum(i * j) AS x } RETURN x", "[[3] [6]]",
 		"CYPHER 25 "+eachShard+"SHOW RANGE INDEXES YIELD name RETURN name } RETURN g, name", "[[shop.eu ids]]",
 		"SHOW DATABASE shop YIELD type RETURN DISTINCT type", "[[composite]]",
+		"SHOW BUILT IN FUNCTIONS YIELD name WHERE name STARTS WITH 'graph.' RETURN count(*)", "[[4]]",
 		"CALL db.ping()", "[[true]]",
 		"CALL db.info() YIELD name", "[[shop]]",
 		"USE system CALL dbms.components() YIELD edition", "[[enterprise]]",

@@ -34,6 +34,10 @@ func (c *commander) recreate(ctx context.Context, name string, options *graph.Ma
 // anew plans the new database and has its seed fetched.
 func (a *administration) anew(name string, options *graph.Map) (*catalog.Database, error) {
 	old := a.state.Find(name)
+	if _, ok := a.state.Composite(name); ok {
+		return nil, status.New(invalidTarget, "42N06", "Failed to recreate the specified database '%s': A composite "+
+			"database stores nothing. Recreate the targets of its constituents.", name)
+	}
 	if old == nil {
 		return nil, status.New(status.DatabaseNotFound, "22N51", "Failed to recreate the specified database '%s': Database does not exist.", name)
 	}

@@ -38,6 +38,15 @@ func (m *Manager) databaseOf(name string, g *auth.Grants) (def *catalog.Database
 	return def, true, nil
 }
 
+// compositeRuns says why the transaction's composite database can no longer be used, if so.
+func (t *transaction) compositeRuns() error {
+	state, _ := t.session.m.Catalog.State()
+	if c, ok := state.Composite(t.Database()); ok && c.ID == t.scope.Database.ID && !c.Stopped {
+		return nil
+	}
+	return unavailable("Database '%s' was stopped or dropped, and the transaction rolled back.", t.Database())
+}
+
 // directory returns the constituents of a composite database, which are read once for each state of the catalog.
 func (m *Manager) directory(def *catalog.Database) *composite.Directory {
 	state, _ := m.Catalog.State()

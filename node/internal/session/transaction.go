@@ -118,6 +118,9 @@ func (t *transaction) usable() error {
 	if err := context.Cause(t.scope.Context); err != nil {
 		return err
 	}
+	if t.onComposite {
+		return t.compositeRuns()
+	}
 	if t.replica == nil || t.replica.Life.Err() == nil {
 		return nil
 	}
