@@ -186,7 +186,7 @@ func TestWatchedMetricsAreThere(t *testing.T) {
 	if err := b.Commit(t.Context()); err == nil {
 		t.Fatal("a transaction that saw another count was committed")
 	}
-	s, archive := site{c, d}, "file://" + t.TempDir()
+	s, archive := site{c, d}, "file://"+t.TempDir()
 	s.awaits("system", "CALL dbms.cluster.formatLevel() YIELD clusterLevel RETURN min(clusterLevel) >= 3", "[true]")
 	s.do("system", "ALTER DATABASE neo4j SET OPTION archiveURI '%s'", archive)
 	s.do("system", "CREATE REPLICA DATABASE standby OPTIONS {replicaConfig: {pullURI: '%s'}} WAIT", archive)
