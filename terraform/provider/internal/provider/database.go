@@ -146,7 +146,7 @@ func (d *database) create(ctx context.Context, c *client) error {
 	if d.SeedUntil != nil {
 		options["seedRestoreUntil"] = restorePoint(*d.SeedUntil)
 	}
-	maps.Copy(options, d.archive.options())
+	maps.Copy(options, d.options())
 	kind := "DATABASE"
 	if d.PullURI != nil {
 		kind, options["replicaConfig"] = "REPLICA DATABASE", parameters{"pullURI": *d.PullURI}
@@ -209,7 +209,7 @@ func (d *database) update(ctx context.Context, c *client, old *database) error {
 	if d.Enrichment != nil && !reflect.DeepEqual(d.Enrichment, old.Enrichment) {
 		changes, params["enrichment"] = append(changes, "SET OPTION txLogEnrichment $enrichment"), *d.Enrichment
 	}
-	removals, settings := d.archive.changes(&old.archive, params)
+	removals, settings := d.changes(&old.archive, params)
 	for _, removal := range removals {
 		statements = append(statements, "ALTER DATABASE $name "+removal)
 	}

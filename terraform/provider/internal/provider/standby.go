@@ -85,6 +85,8 @@ func (s *standby) read(r row) error {
 }
 
 // promote adds to notes the last commit that the database has of its source.
+//
+//nolint:unused // called by database.update, which the linter does not see to be used
 func (s *standby) promote(ctx context.Context, c *client, name string, notes *[]string) error {
 	options := parameters{"planned": *s.Promote == "planned", "fence": *s.Promote == "fenced"}
 	rows, err := c.query(ctx, systemDatabase, parameters{"name": name, "options": options},
