@@ -117,7 +117,6 @@ type Result struct {
 	ended bool
 	shut  bool
 	rows  *resultRows // fetched from the run, not handed out yet
-	batch resultRows  // what rows points to
 	Rows  int64       // rows handed out so far
 }
 
@@ -152,8 +151,7 @@ func (p *Plan) Start(ctx context.Context, env Environment) (*Result, error) {
 	if missing != nil {
 		return nil, status.InVersion(p.version, MissingParameters(missing, r.params.Keys()))
 	}
-	res := &Result{run: r, plan: p}
-	res.rows = &res.batch
+	res := &Result{run: r, plan: p, rows: &resultRows{}}
 	return res, nil
 }
 
