@@ -12,6 +12,7 @@ import (
 	"graticule/node/internal/failure"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
+	"graticule/replication/consensus"
 )
 
 // ChecksumRequest is the payload of the operation "checksum".
@@ -26,7 +27,10 @@ func (n *Set) MarkChecksum(ctx context.Context, def *catalog.Database) (index ui
 	defer cancel()
 	for {
 		if g := n.Group(def.ID); g != nil && g.IsLeader() {
-			return commit.MarkChecksum(ctx, g)
+			// A mark changes nothing, so one whose outcome is unknown may be repeated.
+			if index, err = commit.MarkChecksum(ctx, g); !leadershipLost(err) {
+				return index, err
+			}
 		}
 		var candidates []string
 		if def.ID == local.SystemGroup {
@@ -43,6 +47,11 @@ func (n *Set) MarkChecksum(ctx context.Context, def *catalog.Database) (index ui
 			return 0, failure.ErrNoLeader
 		}
 	}
+}
+
+func leadershipLost(err error) bool {
+	return errors.Is(err, commit.ErrNotLeader) || errors.Is(err, consensus.ErrNotLeader) ||
+		errors.Is(err, consensus.ErrOutcomeUnknown)
 }
 
 func (n *Set) opMarkChecksum(ctx context.Context, req peer.Request) (any, error) {
