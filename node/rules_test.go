@@ -75,6 +75,7 @@ func TestRulesHoldInABatchOfContendedUpdates(t *testing.T) {
 	}
 	const update = "MATCH (c:Counter) SET c.n = c.n + 1 CREATE (c)-[:R]->(:Doc {region: 'us'})"
 	rita := c.as("bolt", c.members[0], "rita", testPassword)
+	c.run(rita, "RETURN 1", nil) // the driver's first connection sets it up without a lock
 	var writers sync.WaitGroup
 	for i := range 8 {
 		d, query := admin, update
