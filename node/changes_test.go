@@ -167,6 +167,10 @@ func TestChangesOnEveryReplica(t *testing.T) {
 					t.Error(err)
 				}
 			}
+			// The first server may be a follower, whose reads wait only for the commits in their bookmarks.
+			if err := first.ExecuteQueryBookmarkManager().UpdateBookmarks(t.Context(), nil, s.LastBookmarks()); err != nil {
+				t.Error(err)
+			}
 		})
 	}
 	wg.Wait()
