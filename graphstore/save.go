@@ -14,6 +14,11 @@ const (
 	// together is written once.
 	saveDelay = 50 * time.Millisecond
 
+	// A save has a fixed cost, which a server with many lightly used databases pays for each. After one of fewer than
+	// smallSave records, the next waits for smallSaveDelay.
+	smallSave      = 64
+	smallSaveDelay = 500 * time.Millisecond
+
 	// A small change to a large record rewrites all of it. After a save that was mostly such rewrites, the next one
 	// waits until they average rewriteRate bytes a second, but no longer than saveDelayMax.
 	largeRecord  = 256 << 10
@@ -120,11 +125,21 @@ func (s *Store) saveLocked() (*state, error) {
 		return nil, fmt.Errorf("write applied entries: %w", err)
 	}
 	u.saved, journal.last = st.position, meta
-	if u.large > 4*t.logged {
-		u.mu.Lock()
-		u.notBefore = time.Now().Add(min(time.Duration(u.large)*time.Second/rewriteRate, saveDelayMax))
-		u.mu.Unlock()
-	}
+	u.mu.Lock()
+	u.notBefore = time.Now().Add(savePause(len(t.nodes)+len(t.rels), t.logged, u.large))
+	u.mu.Unlock()
 	s.upkeep.saved(t.shrunk)
 	return st, nil
+}
+
+// savePause returns the least time between a save and the next one that nobody waits for. The save had so many records,
+// changed by logged bytes of log entries, and large bytes of it were large records.
+func savePause(records, logged, large int) (pause time.Duration) {
+	if records < smallSave && logged < largeRecord {
+		pause = smallSaveDelay
+	}
+	if large > 4*logged {
+		pause = max(pause, min(time.Duration(large)*time.Second/rewriteRate, saveDelayMax))
+	}
+	return pause
 }
