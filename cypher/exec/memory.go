@@ -25,6 +25,7 @@ type MemoryPool struct {
 	Parent *MemoryPool
 
 	used   atomic.Int64
+	credit atomic.Int64 // bytes that may be granted before the heap is measured again
 	mu     sync.Mutex
 	swept  time.Time // of the last collection asked for here; guarded by mu
 	beside int64     // bytes of objects it left; guarded by mu
@@ -111,6 +112,26 @@ func (p *MemoryPool) awaitRoom(n int64) bool {
 	return false
 }
 
+// Measuring the heap takes a lock of the whole process. While there is heapCredit to spare, one measurement serves
+// small requests up to that sum. Each counts as at least requestCost, which bounds its age to 32 requests.
+const (
+	heapCredit  = 256 << 10
+	requestCost = 8 << 10
+)
+
+// fitsHeap reports whether n more bytes fit without a collection.
+func (p *MemoryPool) fitsHeap(n int64) bool {
+	if n <= heapCredit && p.credit.Add(-max(n, requestCost)) >= 0 {
+		return true
+	}
+	spare, credit := p.Heap-heapBytes()-n, int64(0)
+	if n <= heapCredit && spare >= heapCredit {
+		credit = heapCredit
+	}
+	p.credit.Store(credit)
+	return spare >= 0
+}
+
 func (p *MemoryPool) room(n int64) error {
 	if p.Limit > 0 && n > p.Limit {
 		return p.exceeded(n, p.used.Load())
@@ -118,7 +139,7 @@ func (p *MemoryPool) room(n int64) error {
 	if p.Parent != nil {
 		return p.Parent.room(n)
 	}
-	if p.Heap == 0 || heapBytes()+n <= p.Heap {
+	if p.Heap == 0 || p.fitsHeap(n) {
 		return nil
 	}
 	p.mu.Lock()

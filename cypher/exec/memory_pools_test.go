@@ -38,3 +38,18 @@ func TestALoneTransactionWaitsForAPassingShortage(t *testing.T) {
 		}
 	})
 }
+
+func TestSmallRequestsNoticeAFullHeapSoon(t *testing.T) {
+	pool := &MemoryPool{Heap: 1 << 50}
+	if !pool.fitsHeap(1) {
+		t.Fatal("no room in an empty heap")
+	}
+	pool.Heap = 1
+	granted := 0
+	for granted <= 1000 && pool.fitsHeap(1) {
+		granted++
+	}
+	if granted != heapCredit/requestCost || pool.fitsHeap(1) {
+		t.Errorf("%d requests were granted after the heap had filled, or one after a refusal", granted)
+	}
+}
