@@ -64,10 +64,11 @@ def cpu() -> None:
             return 1000 * (sum(s.cpu_seconds() for s in c.servers) - before) / commits
 
         cost(at_leaders, 4500)  # the first commits of a database cost more
-        rounds = [[cost(sessions, 630) for sessions in variants.values()] for _ in range(5)]
-        medians = [statistics.median(costs) for costs in zip(*rounds)]
-        for name, median in zip(variants, medians):
-            print(f"CPU per commit, {name:40} {median:.2f} ms ({median / medians[0] - 1:+.0%})", flush=True)
+        rounds = [[cost(sessions, 630) for sessions in variants.values()] for _ in range(13)]
+        for i, name in enumerate(variants):  # compared within each round, as the machine's speed drifts
+            low, middle, high = statistics.quantiles(r[i] / r[0] - 1 for r in rounds)
+            median = statistics.median(r[i] for r in rounds)
+            print(f"CPU per commit, {name:40} {median:.2f} ms, {middle:+.0%} (quartiles {low:+.0%}, {high:+.0%})", flush=True)
         for driver in drivers.values():
             driver.close()
 
