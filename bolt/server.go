@@ -169,8 +169,13 @@ func (s *Server) serveWebSocket(nc net.Conn, login func()) {
 	done := make(chan struct{})
 	var once sync.Once
 	finish := func() { once.Do(func() { close(done) }) }
+	hijacked := false // otherwise net/http sends the answer after the handler has returned, and then closes
 	h := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		defer finish()
+		defer func() {
+			if hijacked {
+				finish()
+			}
+		}()
 		if r.Header.Get("Upgrade") == "" { // a load balancer, or a browser that looks for what there is
 			w.Header().Set("Content-Type", "application/json")
 			w.Header().Set("Access-Control-Allow-Origin", "*")
@@ -186,10 +191,16 @@ func (s *Server) serveWebSocket(nc net.Conn, login func()) {
 		s.serve(stream, bufio.NewReaderSize(stream, readBuffer), login)
 	})
 	server := &http.Server{Handler: h, ReadHeaderTimeout: s.cfg.HandshakeTimeout, ConnState: func(_ net.Conn, st http.ConnState) {
-		if st == http.StateClosed {
+		switch st {
+		case http.StateHijacked: // on the handler's goroutine
+			hijacked = true
+		case http.StateClosed:
 			finish()
+		default:
 		}
 	}}
+	server.ReadTimeout, server.WriteTimeout = s.cfg.HandshakeTimeout, s.cfg.HandshakeTimeout // a hijack lifts both
+	server.SetKeepAlivesEnabled(false)
 	_ = nc.SetDeadline(time.Time{})
 	_ = server.Serve(&oneConn{conn: nc, done: done})
 	<-done
