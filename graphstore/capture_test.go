@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -366,8 +367,9 @@ func TestDamagedEventsGiveAnError(t *testing.T) {
 }
 
 func TestFullDiskGivesUpLargeEvents(t *testing.T) {
+	free := uint64(2 << 20)
 	watch := must[*room.Watch](t)(room.Open(room.Config{
-		Dir: t.TempDir(), Low: 8 << 20, Reserve: 1 << 20, Free: func(string) (uint64, error) { return 2 << 20, nil },
+		Dir: t.TempDir(), Low: 8 << 20, Reserve: 1 << 20, Free: func(string) (uint64, error) { return atomic.LoadUint64(&free), nil },
 	}))
 	l := newCaptureLog(t, Config{Room: watch})
 	l.write(func(w writer) {
@@ -382,6 +384,7 @@ func TestFullDiskGivesUpLargeEvents(t *testing.T) {
 		t.Error("a described deletion does not count as freeing space")
 	}
 	l.refuses(small, ErrChangesExpired)
+	atomic.StoreUint64(&free, 1<<30) // for the flush; the watch does not run, and goes on refusing writes
 	l.reopen()
 	l.refuses(small, ErrChangesExpired)
 	l.expect(large)

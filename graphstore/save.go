@@ -86,6 +86,12 @@ func (s *Store) publish(st *state, seen []pair) {
 		select {
 		case <-time.After(max(saveDelay, time.Until(notBefore))):
 		case <-working.Done():
+			if s.roomToFlush() != nil { // the save could wait for a flush that never succeeds
+				u.mu.Lock()
+				defer u.mu.Unlock()
+				u.due = false
+				return
+			}
 		}
 		if err := s.save(); err != nil {
 			s.cfg.Logger.Warn("applied entries wait for the disk", "error", err)

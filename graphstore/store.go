@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -126,6 +127,7 @@ func Open(cfg Config) (*Store, error) {
 	s := &Store{cfg: cfg.withDefaults(), locks: lockTable{locks: map[uint64]*lock{}}, usage: usage{since: time.Now()}}
 	s.damage.found = make(chan struct{}, 1)
 	s.upkeep.unsynced, s.upkeep.garbage = make(chan struct{}, 1), make(chan struct{}, 1)
+	s.upkeep.noSpace = make(chan struct{}, 1)
 	s.changes.grown = make(chan struct{}, 1)
 	if err := s.finishRestore(); err != nil {
 		return nil, err
@@ -197,6 +199,9 @@ func (s *Store) options() *pebble.Options {
 				s.damage.noteTable(&durable.FileError{Path: i.Path, Err: i.Details})
 			},
 			BackgroundError: func(err error) {
+				if errors.Is(err, syscall.ENOSPC) {
+					signal(s.upkeep.noSpace)
+				}
 				if s.suspectAfter(err); !pebble.IsCorruptionError(err) {
 					pebbleLog{s.cfg}.Errorf("background error: %s", err)
 				}
@@ -246,7 +251,7 @@ func (s *Store) Close() error {
 	if s.cfg.OnDamage != nil && s.damage.stopped() != nil {
 		return s.closeDamaged()
 	}
-	if err := errors.Join(s.save(), s.db.Flush()); err != nil {
+	if err := s.flushToClose(); err != nil {
 		return errors.Join(fmt.Errorf("flush store: %w", err), s.db.Close())
 	}
 	if pages.schedule.backlog > 0 {

@@ -20,6 +20,7 @@ const (
 type upkeep struct {
 	unsynced chan struct{}
 	garbage  chan struct{} // records or pages may have space to give back
+	noSpace  chan struct{} // a flush or a compaction has failed for lack of it
 
 	mu     sync.Mutex
 	shrunk [2]shrinkage // saved and not yet compacted

@@ -3,8 +3,10 @@ package node_test
 import (
 	"bytes"
 	"context"
+	"encoding/base64"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"strings"
@@ -62,10 +64,13 @@ func TestAFullDiskRefusesWritesAndNothingElse(t *testing.T) {
 	}, "north")
 	m := c.members[0]
 	d := c.driver("bolt", m)
-	block := strings.Repeat("x", 1<<20-4096)
+	// Text that compresses would never fill the disk of a server that has the time to shorten its log.
+	random, noise := rand.NewChaCha8([32]byte{}), make([]byte, (1<<20-4096)/4*3)
 	acknowledged := 0
 	var err error
 	for err == nil && acknowledged < 200 {
+		_, _ = random.Read(noise)
+		block := base64.StdEncoding.EncodeToString(noise)
 		if _, _, err = c.autoCommit(d, fmt.Sprintf("CREATE (:Kept {n: %d, text: '%s'})", acknowledged, block)); err == nil {
 			acknowledged++
 		}

@@ -45,6 +45,8 @@ type Watch struct {
 	full atomic.Bool
 	left atomic.Uint64 // free bytes at the last look
 
+	failed atomic.Pointer[time.Time] // when a write last found no space
+
 	turning sync.Mutex // orders turns; guards what follows
 	having  context.Context
 	lose    context.CancelCauseFunc // ends having
@@ -153,11 +155,19 @@ func (w *Watch) Spare(size int64) error {
 	if w.Err() == nil {
 		return nil
 	}
+	return w.Holds(min(w.cfg.Reserve, w.cfg.Low)/2 + size)
+}
+
+// Holds returns an error that wraps ErrFull unless size bytes can be written now, if need be with the reserve.
+func (w *Watch) Holds(size int64) error {
+	if w == nil {
+		return nil
+	}
 	held := int64(0)
 	if w.reserved.Load() {
 		held = w.cfg.Reserve
 	}
-	return w.need(min(w.cfg.Reserve, w.cfg.Low)/2+size, held)
+	return w.need(size, held)
 }
 
 // need looks at the volume itself: near the end of the space the last look may be too old.
@@ -201,7 +211,7 @@ func (w *Watch) FS(base vfs.FS) vfs.FS {
 	if w == nil {
 		return base
 	}
-	return vfs.OnDiskFull(base, w.Release)
+	return backoffFS{vfs.OnDiskFull(base, w.noSpace), w}
 }
 
 // Release gives the reserve back to the volume and has writes refused. It is
