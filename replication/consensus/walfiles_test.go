@@ -113,12 +113,21 @@ func TestADamagedLogStoreForgetsNothingSilently(t *testing.T) {
 	const entries = 30
 	for i := uint64(1); i <= entries; i++ {
 		must(0, g.StoreLog(&raft.Log{Index: i, Term: 1, Data: noise(300)}))
-		if i == 8 || i == 16 { // too few for a compaction, which would change the files while they are copied
+		if i == 8 || i == 16 {
 			must(0, errors.Join(g.SetUint64([]byte("vote"), i), l.db.Flush()))
 		}
+		if i == 8 { // two tables in level 0 would be compacted in the background, while the files are copied
+			must(0, l.db.Compact(t.Context(), []byte{0}, []byte{0xff}, false))
+		}
 	}
-	read := func(dir string) error {
+	l.db.TestOnlyWaitForCleaning()
+	read := func(dir string) (err error) {
 		var fatal atomic.Pointer[error]
+		defer func() {
+			if cause := fatal.Load(); cause != nil { // a server would have ended there
+				err = *cause
+			}
+		}()
 		l, err := OpenLogDB(LogConfig{Dir: dir, MustExist: true, OnFatal: func(err error) { fatal.Store(&err) }})
 		if err != nil {
 			return err
@@ -133,9 +142,6 @@ func TestADamagedLogStoreForgetsNothingSilently(t *testing.T) {
 			if vote, err = g.GetUint64([]byte("vote")); err == nil && vote != 16 {
 				err = errors.New("a vote is forgotten")
 			}
-		}
-		if cause := fatal.Load(); cause != nil {
-			return *cause
 		}
 		return err
 	}
