@@ -57,7 +57,7 @@ func licenceOf(dir string) (string, error) {
 // docs/third-party.md.
 func TestLicencesOfWhatIsLinkedIn(t *testing.T) {
 	cmd := exec.Command("go", "list", "-deps", "-f", "{{with .Module}}{{if not .Main}}{{.Path}} {{.Version}} {{.Dir}}{{end}}{{end}}", "./cmd/graticule")
-	cmd.Dir = root
+	cmd.Dir, cmd.Env = root, append(os.Environ(), "CGO_ENABLED=0") // as the binary is built, also under make race
 	out, err := cmd.Output()
 	if err != nil {
 		t.Fatal(err)
