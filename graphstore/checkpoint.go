@@ -29,7 +29,7 @@ func (s *Store) Checkpoint(dir string) (replication.Position, error) {
 	if errors.Is(err, errShortLog) && s.cfg.Room.Err() == nil {
 		// The memtables hold what the log held, and a flush makes it unnecessary.
 		cause := err
-		if err = s.db.Flush(); err == nil {
+		if err = s.flush(); err == nil {
 			s.report(Damage{cause, Repaired})
 			err = s.checkpoint(dir)
 		}

@@ -153,6 +153,9 @@ func (s *Store) compactIfWorthwhile(ctx context.Context, prefix byte, shrunk shr
 		return false, err
 	}
 	for _, stop := range compactionStops(slices.Concat(levels...), start, end) {
+		if err := s.cfg.Room.Holds(flushMargin); err != nil { // Compact may begin with a flush
+			return false, err
+		}
 		if err := s.db.Compact(ctx, start, stop, false); err != nil {
 			return false, err
 		}

@@ -10,7 +10,7 @@ import (
 
 const (
 	// Pebble keeps up to 32 KiB of unsynced records in the process for any length of time. They are synced once no save
-	// has come for syncIdle, and after syncDelayMax at the latest.
+	// has come for syncIdle and none is due, and after syncDelayMax at the latest.
 	syncIdle     = 500 * time.Millisecond
 	syncDelayMax = 10 * time.Second
 )
@@ -80,7 +80,9 @@ func (s *Store) syncWhenIdle(ctx context.Context) {
 		select {
 		case <-s.upkeep.unsynced:
 		default:
-			busy = false
+			s.unsaved.mu.Lock()
+			busy = s.unsaved.due
+			s.unsaved.mu.Unlock()
 		}
 	}
 	if s.cfg.Room.Await(ctx) != nil { // Pebble ends the process if its log cannot be written

@@ -58,8 +58,8 @@ func (s *Store) write(st *state, t *touched, seen []pair) (err error) {
 }
 
 func (s *Store) ingest(each func(putFunc) error) error {
-	// The file is durable at once, so everything before it has to be.
-	if err := s.db.LogData(nil, pebble.Sync); err != nil {
+	// The file is durable at once, so everything before it has to be. Ingest would flush too, but could not give up.
+	if err := s.flush(); err != nil {
 		return err
 	}
 	dir := s.cfg.folder()

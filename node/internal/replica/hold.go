@@ -155,7 +155,7 @@ func (n *Set) withClosedStore(def *catalog.Database, use func(*graphstore.Store)
 	if err != nil {
 		return err
 	}
-	return errors.Join(use(store), store.Close())
+	return errors.Join(use(store), closeAside(store))
 }
 
 // Hold closes the replicas of a database on all servers that answer, and calls use with what they store. If that

@@ -11,6 +11,7 @@ import (
 	"graticule/catalog"
 	"graticule/graphstore"
 	"graticule/internal/durable"
+	"graticule/internal/room"
 	"graticule/node/internal/local"
 	"graticule/replication"
 )
@@ -53,7 +54,15 @@ func (n *Set) withLog(
 	if err = n.Logs.Replay(ctx, def.ID, replayed); err == nil {
 		err = use(replayed)
 	}
-	return errors.Join(err, replayed.Close())
+	return errors.Join(err, closeAside(replayed))
+}
+
+// closeAside closes a store that was opened only to be read. It need not have room to flush.
+func closeAside(store *graphstore.Store) error {
+	if err := store.Close(); !errors.Is(err, room.ErrFull) {
+		return err
+	}
+	return nil
 }
 
 // awaitLogApplied reports whether a state machine has applied all that its log has now. It waits a moment for that
