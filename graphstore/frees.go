@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"graticule/graph"
+	"graticule/internal/durable"
 	"graticule/replication"
 )
 
@@ -55,7 +56,7 @@ func (s *Store) RecordBytes() (int64, error) {
 	if s.restoring {
 		return 0, errRestoring
 	}
-	size, err := s.db.EstimateDiskUsage([]byte{0}, []byte{0xff})
+	size, err := durable.TableBytes(s.db, []byte{0}, []byte{0xff})
 	if err != nil {
 		return 0, fmt.Errorf("measure records: %w", err)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"graticule/graph"
 	"graticule/graphstore/internal/paged"
+	"graticule/internal/durable"
 )
 
 // pagesVersion covers everything derived: rows, adjacency, order keys, the terms that analyzers produce. Raise it when
@@ -96,7 +97,7 @@ func (s *Store) small() bool {
 			return false
 		}
 	}
-	bytes, err := s.db.EstimateDiskUsage([]byte{prefixNode}, []byte{prefixRel + 1})
+	bytes, err := durable.TableBytes(s.db, []byte{prefixNode}, []byte{prefixRel + 1})
 	return err == nil && bytes <= smallStoreBytes
 }
 

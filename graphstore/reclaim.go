@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"graticule/graphstore/internal/paged"
+	"graticule/internal/durable"
 )
 
 // Pebble compacts when levels grow. A deletion is a few bytes, so without further writes the space of what it deleted
@@ -78,7 +79,7 @@ func recordKey(prefix byte, id uint64) []byte {
 // records of twice their size are mostly garbage.
 func (s *Store) findOldGarbage() {
 	st := s.state.Load()
-	size, err := s.db.EstimateDiskUsage([]byte{prefixNode}, []byte{prefixRel + 1})
+	size, err := durable.TableBytes(s.db, []byte{prefixNode}, []byte{prefixRel + 1})
 	if err == nil && size > smallStoreBytes {
 		live := st.file.Usage().Live + st.file.ManifestCost(st.encode) + int64(st.nodes.Len()+st.rels.Len())*keyOverhead
 		if all := (shrinkage{int64(size), 0, math.MaxUint64}); all.bytes > 2*live {
@@ -144,7 +145,7 @@ func (s *Store) compactIfWorthwhile(ctx context.Context, prefix byte, shrunk shr
 		return false, nil
 	}
 	start, end := recordKey(prefix, shrunk.first), recordKey(prefix, shrunk.end)
-	size, err := s.db.EstimateDiskUsage(start, end)
+	size, err := durable.TableBytes(s.db, start, end)
 	if err != nil || shrunk.bytes < int64(size)/garbageShare {
 		return false, err
 	}

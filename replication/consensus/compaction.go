@@ -14,6 +14,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/hashicorp/raft"
 
+	"graticule/internal/durable"
 	"graticule/internal/idle"
 )
 
@@ -73,7 +74,7 @@ func (c *compactor) resume() error {
 		from = snap.Index + 1
 		c.installed(snap)
 	}
-	size, err := log.l.db.EstimateDiskUsage(log.key(from), log.key(math.MaxUint64))
+	size, err := durable.TableBytes(log.l.db, log.key(from), log.key(math.MaxUint64))
 	c.appended.Store(int64(size))
 	return err
 }
@@ -146,7 +147,7 @@ func (c *compactor) measure() usage {
 	}
 	first, _ := log.FirstIndex()
 	if end := c.g.Committed(); first > 0 && first+recentLeast < end {
-		size, _ := log.l.db.EstimateDiskUsage(log.key(first), log.key(end-recentLeast))
+		size, _ := durable.TableBytes(log.l.db, log.key(first), log.key(end-recentLeast))
 		u.log = int64(size)
 	}
 	if snap != nil {

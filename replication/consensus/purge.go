@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
+
+	"graticule/internal/durable"
 )
 
 // purgeDelay lets deletions that come together share one purge, and is the pause after one that failed.
@@ -110,7 +112,7 @@ func (g *groupLog) reclaim() {
 	if end == 0 || end == g.reclaimed.Load() {
 		return
 	}
-	if size, err := g.l.db.EstimateDiskUsage(g.key(0), g.key(end)); err == nil && size > retainedMin/4 {
+	if size, err := durable.TableBytes(g.l.db, g.key(0), g.key(end)); err == nil && size > retainedMin/4 {
 		g.l.purge(g.key(0), g.key(end+1))
 	}
 	g.reclaimed.Store(end)
