@@ -29,7 +29,7 @@ func TestLateServersGetTheDefaultDatabase(t *testing.T) {
 		c.start(m)
 		c.awaitReady(m) // and has a replica; the next starts only after the database was placed
 	}
-	got := c.run(c.driver("neo4j", c.members[0]), "SHOW DATABASE neo4j YIELD role RETURN role ORDER BY role", nil)
+	got := c.run(c.driver("bolt", c.members[2]), "SHOW DATABASE neo4j YIELD role RETURN role ORDER BY role", nil) // others may lag
 	if fmt.Sprint(got) != "[[primary] [primary] [secondary]]" {
 		t.Errorf("the roles are %v", got)
 	}
