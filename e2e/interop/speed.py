@@ -1,4 +1,4 @@
-"""Point reads and durable commits beside Neo4j and a bare TCP echo: speed.py ECHO_PROGRAM [WARM_UP=30s] [ROUNDS=5]."""
+"""Point reads and durable commits beside Neo4j and a bare TCP echo: speed.py ECHO_PROGRAM [WARM_UP=100s] [ROUNDS=5]."""
 
 import json
 import statistics
@@ -21,7 +21,7 @@ def report(what: str, ours: float, other: float, target: str) -> None:
     print(f"{what:<44} {ours:>10.6g} {other:>10.6g} {ours / other:>6.2f}  {target}", flush=True)
 
 
-def main(echo: str, warm: str = "30s", rounds: str = "5") -> None:
+def main(echo: str, warm: str = "100s", rounds: str = "5") -> None:
     with servers.start("-Xmx2g", neo4j_storage="server.memory.pagecache.size=1g\n") as both:
         (both.folder / "seed.csv").write_text(":ID\n1\n")
         if not both.neo4j_import(["--nodes=seed.csv"]):  # which starts it
