@@ -46,7 +46,11 @@ func TestManyGroupsRecoverFromAStallOnAStarvedMachine(t *testing.T) {
 		all := carriersOn(t, groups, func() vfs.FS { return vfs.NewMem() }, func(n Network, _ string) Network {
 			return starvedNetwork{n, p}
 		})
-		defer p.cost.Store(0)
+		defer func() { // the clock stops with the test, so no message may still be taking its time
+			p.cost.Store(0)
+			p.turn <- struct{}{}
+			<-p.turn
+		}()
 		led := func() (n int, terms uint64) {
 			for _, c := range all {
 				for _, g := range c.groups {
