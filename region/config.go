@@ -100,6 +100,6 @@ func (c Config) serf(g *gossip, b *border, tags map[string]string, events chan s
 	// stop at once no one takes them any more.
 	s.BroadcastTimeout = 500 * time.Millisecond
 	s.LeavePropagateDelay = 100 * time.Millisecond
-	s.EnableNameConflictResolution = true
+	s.EnableNameConflictResolution = false // see conflict.go
 	return s
 }

@@ -60,7 +60,10 @@ func New(cfg Config) (*Directory, error) {
 	d := &Directory{
 		cfg: cfg, self: cfg.Self, events: make(chan serf.Event, eventBacklog), gossip: newGossip(cfg.Network, advertise),
 		joining: make(chan struct{}, 1), telling: make(chan struct{}, 1),
-		border: &border{log: cfg.Logger, self: cfg.Self.ID, address: advertise.String(), elsewhere: make(chan string, 1)},
+		border: &border{
+			log: cfg.Logger, self: cfg.Self.ID, address: advertise.String(),
+			elsewhere: make(chan string, 1), contested: make(chan struct{}, 1),
+		},
 	}
 	d.border.belong(cfg.Self.Formed)
 	if d.serf, err = serf.Create(cfg.serf(d.gossip, d.border, tags, d.events)); err != nil {
@@ -107,6 +110,7 @@ func (d *Directory) Run(ctx context.Context) error {
 	defer stop()
 	g.Go(func() error { return d.watch(ctx) })
 	g.Go(func() error { return d.lookElsewhere(ctx) })
+	g.Go(func() error { return d.resolveConflicts(ctx) })
 	for _, seed := range d.seeds() {
 		g.Go(func() error { return d.seek(ctx, seed) })
 	}
@@ -119,9 +123,10 @@ func (d *Directory) watch(ctx context.Context) error {
 	defer tick.Stop()
 	for {
 		select {
-		case <-d.events:
+		case e := <-d.events:
+			d.answerAddress(e)
 			for range len(d.events) {
-				<-d.events
+				d.answerAddress(<-d.events)
 			}
 			d.refresh()
 		case <-tick.C:

@@ -22,6 +22,8 @@ type border struct {
 	self, address string      // this server's id, and where the others find it
 	elsewhere     chan string // an address where others believe it to be
 	double        atomic.Bool // another server with its id lives
+
+	contested chan struct{} // signalled on news of that server
 }
 
 func (b *border) belong(cluster string) { b.formed.Store(&cluster) }

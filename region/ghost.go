@@ -3,8 +3,6 @@ package region
 import (
 	"context"
 	"errors"
-	"net"
-	"strconv"
 	"time"
 
 	"github.com/hashicorp/serf/serf"
@@ -23,8 +21,12 @@ var errElsewhere = errors.New("this server is not there, or not any more")
 // know. Or it is where this server was before it was killed, which the others have not
 // noticed yet; they would shut out the living one.
 func (b *border) ghost(m *serf.Member) error {
-	at := net.JoinHostPort(m.Addr.String(), strconv.Itoa(int(m.Port)))
-	if at == b.address || b.double.Load() {
+	at := gossipAddress(m)
+	if at == b.address {
+		return nil
+	}
+	if b.double.Load() {
+		b.contest()
 		return nil
 	}
 	select {

@@ -147,6 +147,7 @@ var owners = map[string][]string{
 	"github.com/hashicorp/raft":        {"replication/consensus"},
 	"github.com/hashicorp/serf":        {"region"},
 	"github.com/hashicorp/memberlist":  {"region"},
+	"github.com/hashicorp/go-msgpack":  {"region"},
 	"filippo.io/age":                   {"replication/backup"},
 	"github.com/minio/minio-go":        {"internal/objectstore"},
 	"github.com/quic-go":               {"transport"},

@@ -1,0 +1,134 @@
+package region
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/hashicorp/go-msgpack/v2/codec"
+	"github.com/hashicorp/serf/serf"
+)
+
+// When two live servers have one id, each asks the others at which address they know that id, and the one without a
+// majority stops. Serf's own resolution is off: it reads member records without their lock, and it stops a server
+// whose query merely timed out.
+const (
+	addressQuery = "address" // the payload is a server id; the answer its address, or empty
+	// Releases 0.1.0 and 0.2.0 answer only serf's query, with a type byte and a serf.Member in MessagePack.
+	legacyAddressQuery = serf.InternalQueryPrefix + "conflict"
+
+	voteTimeout = time.Second
+)
+
+// A voteResult is what a server does about another one with its id.
+type voteResult string
+
+const (
+	voteStay  voteResult = "stay"
+	voteStop  voteResult = "stop"
+	voteRetry voteResult = "retry"
+)
+
+// countVotes decides from the addresses at which others know this server's id. A tie stops both servers, which is safe.
+func countVotes(own string, answers []string, voters int) voteResult {
+	if len(answers) == 0 && voters > 0 {
+		return voteRetry
+	}
+	matching := 0
+	for _, a := range answers {
+		if a == own {
+			matching++
+		}
+	}
+	if 2*matching > len(answers) {
+		return voteStay
+	}
+	return voteStop
+}
+
+// resolveConflicts holds a vote whenever gossip tells of a live server with this one's id. It returns ErrConflict after
+// a lost vote, with gossip shut down so that no farewell is sent in the name of the winner.
+func (d *Directory) resolveConflicts(ctx context.Context) error {
+	for {
+		select {
+		case <-d.border.contested:
+		case <-ctx.Done():
+			return nil
+		}
+		result, err := d.vote(ctx)
+		switch {
+		case ctx.Err() != nil:
+			return nil
+		case err != nil:
+			return fmt.Errorf("ask which of two servers with this server's id stays: %w", err)
+		case result == voteStop:
+			return errors.Join(ErrConflict, d.serf.Shutdown())
+		case result == voteRetry:
+			d.border.contest()
+		}
+	}
+}
+
+func (d *Directory) vote(ctx context.Context) (voteResult, error) {
+	answers, err := d.askAddress(ctx, addressQuery, func(b []byte) string { return string(b) })
+	if err == nil && len(answers) == 0 {
+		answers, err = d.askAddress(ctx, legacyAddressQuery, legacyAddress)
+	}
+	return countVotes(d.border.address, answers, len(d.Topology().Alive())-1), err
+}
+
+// askAddress sends a query for this server's id and collects the answers until the timeout.
+func (d *Directory) askAddress(ctx context.Context, query string, decode func([]byte) string) ([]string, error) {
+	d.telling <- struct{}{} // Query reads this server's record, which SetTags rewrites
+	pending, err := d.serf.Query(query, []byte(d.cfg.Self.ID), &serf.QueryParam{Timeout: voteTimeout})
+	<-d.telling
+	if err != nil {
+		return nil, err
+	}
+	defer context.AfterFunc(ctx, pending.Close)()
+	var answers []string
+	for r := range pending.ResponseCh() {
+		answers = append(answers, decode(r.Payload))
+	}
+	return answers, nil
+}
+
+// answerAddress answers an addressQuery about another server, and ignores any other event.
+func (d *Directory) answerAddress(e serf.Event) {
+	q, ok := e.(*serf.Query)
+	if !ok || q.Name != addressQuery || string(q.Payload) == d.cfg.Self.ID {
+		return
+	}
+	var address string
+	members := d.serf.Members()
+	if i := slices.IndexFunc(members, func(m serf.Member) bool { return m.Name == string(q.Payload) }); i >= 0 {
+		address = gossipAddress(&members[i])
+	}
+	if err := q.Respond([]byte(address)); err != nil {
+		d.cfg.Logger.Debug("an address query was not answered", "error", err)
+	}
+}
+
+func legacyAddress(answer []byte) string {
+	var m serf.Member
+	if len(answer) == 0 || codec.NewDecoderBytes(answer[1:], &codec.MsgpackHandle{}).Decode(&m) != nil {
+		return ""
+	}
+	return gossipAddress(&m)
+}
+
+func gossipAddress(m *serf.Member) string {
+	return net.JoinHostPort(m.Addr.String(), strconv.Itoa(int(m.Port)))
+}
+
+// contest asks for a vote, unless one is pending.
+func (b *border) contest() {
+	select {
+	case b.contested <- struct{}{}:
+	default:
+	}
+}
