@@ -28,6 +28,7 @@ type fixture struct {
 	tracker activity.Tracker
 
 	refuse  func() error // decides on each commit before it is validated; may be nil
+	catchUp func() error // plays the wait for the leader's read index; may be nil
 	forward func(Statement) (ForwardReply, error)
 
 	mu                    sync.Mutex
@@ -97,9 +98,15 @@ func (f *fixture) Reserve(_ context.Context, r commit.Reservation) (commit.Grant
 	return commit.Grant{Index: f.index, Valid: f.db.Store.Changed() <= r.Base.Index}, nil
 }
 
+func (f *fixture) Current(context.Context) error {
+	if f.catchUp != nil {
+		return f.catchUp()
+	}
+	return nil
+}
+
 func (f *fixture) Renew(context.Context, uint64)             {}
 func (f *fixture) Release(context.Context, uint64)           {}
-func (f *fixture) Current(context.Context) error             { return nil }
 func (f *fixture) LeaderReservations() contention.Leader     { return f }
 func (f *fixture) LeadsHere() bool                           { return f.forward == nil }
 func (f *fixture) Bookmark(p replication.Position) string    { return fmt.Sprint(p.Index) }

@@ -2,10 +2,12 @@ package txn
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"graticule/graphstore"
 	"graticule/node/internal/observe"
+	"graticule/replication/consensus"
 )
 
 // pessimisticFor is how long all transactions of a replica wait for the full read index after one has failed for not
@@ -31,6 +33,7 @@ type readIndex struct {
 	confirmed bool   // a quorum has agreed
 	pending   uint64 // the read index, if the snapshot did not wait for it
 	current   bool   // on another server: the snapshot waited for the leader's read index
+	snapshot  uint64 // the log index of the snapshot when it was taken
 }
 
 // awaitReadIndex waits until the replica is new enough for a snapshot. With noWait a follower does not ask the leader;
@@ -44,18 +47,10 @@ func (t *Local) awaitReadIndex(ctx context.Context, noWait bool) error {
 	leads := raft != nil && raft.IsLeader()
 	if leads {
 		if index, err := raft.ReadIndex(); err == nil {
-			r.atLeader, r.term = true, index.Term
-			switch {
-			case index.Index == index.Committed:
-			case t.optimistic(): // waiting for early commits would double the latency of writes at the leader
-				r.pending, index.Index = index.Index, index.Committed
-			default: // the round trip that the read needs anyway takes as long as the wait
-				if err := raft.Confirm(ctx, index.Term); err != nil {
-					return err
-				}
-				r.confirmed = true
+			if err := t.awaitAsLeader(ctx, index); !t.waitsOutElection(err) {
+				return err
 			}
-			return raft.WaitAsLeader(ctx, index.Term, index.Index)
+			r.readIndex = readIndex{}
 		}
 	}
 	if !noWait && (leads || r.shared || t.Strict) {
@@ -63,8 +58,30 @@ func (t *Local) awaitReadIndex(ctx context.Context, noWait bool) error {
 		r.current = err == nil
 		return err
 	}
-	r.atLeader = leads // not ready yet, so confirmRead fails
+	r.atLeader = leads // not ready yet, so no quorum confirms it
 	return nil
+}
+
+func (t *Local) awaitAsLeader(ctx context.Context, index consensus.ReadIndex) error {
+	r, raft := &t.read, t.db.Raft
+	r.atLeader, r.term = true, index.Term
+	switch {
+	case index.Index == index.Committed:
+	case t.optimistic(): // waiting for early commits would double the latency of writes at the leader
+		r.pending, index.Index = index.Index, index.Committed
+	default: // the round trip that the read needs anyway takes as long as the wait
+		if err := raft.Confirm(ctx, index.Term); err != nil {
+			return err
+		}
+		r.confirmed = true
+	}
+	return raft.WaitAsLeader(ctx, index.Term, index.Index)
+}
+
+// waitsOutElection reports whether err is a loss of leadership that the client should not see. Drivers do not retry an
+// auto-commit statement, so one that writes nothing waits for the next leader, as one that writes does.
+func (t *Local) waitsOutElection(err error) bool {
+	return t.Mode == AutoCommit && errors.Is(err, consensus.ErrNotLeader)
 }
 
 // optimistic reports whether the snapshot may be taken while early commits are in flight.
@@ -84,6 +101,9 @@ func (t *Local) confirmRead() error {
 	if t.needsQuorum() {
 		ctx, wait := t.Activity.Wait(observe.ForLeader)
 		err := t.confirmLeadership(ctx)
+		if t.waitsOutElection(err) {
+			err = t.confirmAtNextLeader(ctx, err)
+		}
 		wait.End(err)
 		return err
 	}
@@ -108,6 +128,20 @@ func (t *Local) confirmLeadership(ctx context.Context) error {
 	}
 	r.confirmed, r.missed = true, true
 	return graphstore.ErrConflict
+}
+
+// confirmAtNextLeader accepts the snapshot if the graph has not changed up to the read index of whichever server leads
+// now. Otherwise an update runs again; a read fails with cause, since its client may have seen rows.
+func (t *Local) confirmAtNextLeader(ctx context.Context, cause error) error {
+	switch err := t.db.Replica.Current(ctx); {
+	case err != nil:
+		return err
+	case t.read.snapshot >= t.db.Store.Changed():
+		return nil
+	case t.update != nil:
+		return graphstore.ErrConflict
+	}
+	return cause
 }
 
 // confirmMeanwhile overlaps the round trip of an auto-commit read with its execution.

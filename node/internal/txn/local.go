@@ -112,6 +112,9 @@ func (t *Local) snapshot(ctx context.Context, noWait bool) error {
 	if err == nil {
 		t.store, err = t.db.Store.Begin(ctx, t.beginAttempt(noWait))
 	}
+	if err == nil {
+		t.read.snapshot = t.store.Position().Index
+	}
 	return err
 }
 

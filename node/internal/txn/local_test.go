@@ -166,6 +166,7 @@ func (deposed) WaitAsLeader(context.Context, uint64, uint64) error { return nil 
 func TestALeaderReadNeedsAQuorum(t *testing.T) {
 	f := newFixture(t, counter)
 	f.db.Raft = deposed{}
+	f.catchUp = func() error { return consensus.ErrNotLeader } // nor is there another leader
 	for _, mode := range []Mode{AutoCommit, Explicit, Implicit} {
 		for _, text := range []string{count, "MATCH (n:None) SET n.x = 1", "MATCH (n:None) CALL (n) { DELETE n } IN TRANSACTIONS"} {
 			tx := f.begin(mode)
@@ -178,6 +179,49 @@ func TestALeaderReadNeedsAQuorum(t *testing.T) {
 			}
 		}
 	}
+}
+
+// deposedWhileWaiting loses its term while a read waits for an early commit.
+type deposedWhileWaiting struct{ deposed }
+
+func (deposedWhileWaiting) ReadIndex() (consensus.ReadIndex, error) {
+	return consensus.ReadIndex{Term: 1, Index: 1}, nil
+}
+
+func (deposedWhileWaiting) WaitAsLeader(context.Context, uint64, uint64) error {
+	return consensus.ErrNotLeader
+}
+
+func TestAnAutoCommitStatementWaitsOutAnElection(t *testing.T) {
+	for _, raft := range []Raft{deposed{}, deposedWhileWaiting{}} {
+		for _, text := range []string{count, "MATCH (n:None) SET n.x = 1", "MATCH (n:None) CALL (n) { DELETE n } IN TRANSACTIONS"} {
+			f := newFixture(t, counter)
+			asked := false
+			f.db.Raft, f.catchUp = raft, func() error { asked = true; return nil }
+			if _, err := f.try(f.begin(AutoCommit), text); err != nil || !asked {
+				t.Errorf("%T, %s: error %v, asked the next leader: %t", raft, text, err, asked)
+			}
+		}
+	}
+}
+
+func TestWhatTheNextLeaderCommittedIsNotMissed(t *testing.T) {
+	behind := func() *fixture {
+		f := newFixture(t)
+		f.db.Raft = deposed{}
+		f.catchUp = func() error {
+			f.catchUp = nil
+			f.auto("CREATE (:New)")
+			return nil
+		}
+		return f
+	}
+	f := behind()
+	if _, err := f.try(f.begin(AutoCommit), "MATCH (n:New) RETURN count(n)"); !errors.Is(err, consensus.ErrNotLeader) {
+		t.Errorf("a stale read: %v", err)
+	}
+	f = behind()
+	f.expect("MATCH (n:New) SET n.x = 1 RETURN n.x", "[1]")
 }
 
 func TestFinalStatesStay(t *testing.T) {
