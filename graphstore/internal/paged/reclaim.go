@@ -4,7 +4,7 @@ import (
 	"context"
 	"math/bits"
 	"runtime"
-	"sync/atomic"
+	"sync"
 	"time"
 )
 
@@ -42,7 +42,9 @@ const (
 	// A file may grow by garbageShare of its live blocks, and at least garbageBlocks, between two garbage collections.
 	garbageShare  = 4
 	garbageBlocks = 4 << 20 / blockSize
-	collectDuty   = 8 // forced collections run at most one part in this many of the time
+
+	collectDuty       = 8 // forced collections run at most one part in this many of the time
+	urgentCollectDuty = 2 // the same, for a file that has grown by several times its allowance
 )
 
 // churned counts blocks that were claimed or freed. The caller holds mu.
@@ -63,27 +65,42 @@ func (f *File) signalChurn() {
 // collectIfGrown bounds the superseded pages in a file. Their space is freed by the garbage collector, whose own pace
 // follows the heap and may let hundreds of megabytes pass. The caller holds mu.
 func (f *File) collectIfGrown() {
-	if s := &f.space; s.used-s.settled > max(s.settled/garbageShare, garbageBlocks) && Collect() {
+	s := &f.space
+	if excess := (s.used - s.settled) / max(s.settled/garbageShare, garbageBlocks); excess > 0 && collect(excess) {
 		s.settled = s.used
 	}
 }
 
-// collectAfter is the time, since processStart, before which no collection is forced. The collector is the process's.
-var (
-	collectAfter atomic.Int64
-	processStart = time.Now()
-)
+// collector paces the forced collections of the process.
+var collector struct {
+	sync.Mutex
+	running bool
+	began   time.Time
+	took    time.Duration
+}
+
+// collectInterval is the least time between the starts of two forced collections. It shrinks for a file whose growth is
+// excess times the allowance, or fast writers would make the bound meaningless.
+func collectInterval(took time.Duration, excess int64) time.Duration {
+	return took * time.Duration(max(collectDuty/excess, urgentCollectDuty))
+}
 
 // Collect starts a garbage collection, which frees the space of superseded pages, unless the last one was too recent.
-func Collect() (started bool) {
-	const running = 1<<63 - 1
-	after, began := collectAfter.Load(), time.Since(processStart)
-	if int64(began) < after || !collectAfter.CompareAndSwap(after, running) {
+func Collect() (started bool) { return collect(1) }
+
+func collect(excess int64) (started bool) {
+	c := &collector
+	c.Lock()
+	defer c.Unlock()
+	if c.running || time.Since(c.began) < collectInterval(c.took, excess) {
 		return false
 	}
+	c.running, c.began = true, time.Now()
 	go func() {
 		runtime.GC()
-		collectAfter.Store(int64(began + collectDuty*(time.Since(processStart)-began)))
+		c.Lock()
+		defer c.Unlock()
+		c.running, c.took = false, time.Since(c.began)
 	}()
 	return true
 }
