@@ -33,7 +33,8 @@ const (
 	voteRetry voteResult = "retry"
 )
 
-// countVotes decides from the addresses at which others know this server's id. A tie stops both servers, which is safe.
+// countVotes decides from the addresses at which others know this server's id. Voters are all other members, also those
+// that are down. A tie stops both servers, which is safe.
 func countVotes(own string, answers []string, voters int) voteResult {
 	if len(answers) == 0 && voters > 0 {
 		return voteRetry
@@ -78,7 +79,7 @@ func (d *Directory) vote(ctx context.Context) (voteResult, error) {
 	if err == nil && len(answers) == 0 {
 		answers, err = d.askAddress(ctx, legacyAddressQuery, legacyAddress)
 	}
-	return countVotes(d.border.address, answers, len(d.Topology().Alive())-1), err
+	return countVotes(d.border.address, answers, len(d.Topology().Members())-1), err
 }
 
 // askAddress sends a query for this server's id and collects the answers until the timeout.

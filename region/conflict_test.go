@@ -59,5 +59,11 @@ func TestAVoteWithoutAnswersStopsNoServer(t *testing.T) {
 		if got, err := w.nodes[3].vote(t.Context()); err != nil || got != voteStay {
 			t.Errorf("with answers: %s, error %v", got, err)
 		}
+		w.stop(1)
+		w.stop(2)
+		w.await(40*time.Second, "the others have failed", alive(1))
+		if got, err := w.nodes[3].vote(t.Context()); err != nil || got != voteRetry {
+			t.Errorf("with the others down: %s, error %v", got, err)
+		}
 	})
 }

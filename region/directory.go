@@ -20,7 +20,8 @@ import (
 )
 
 // ErrConflict means that gossip shut this server out: another one uses its id.
-var ErrConflict = errors.New("region: another server with this server's id is in the cluster: the data folder was copied; start this one with an empty one")
+var ErrConflict = errors.New("region: another server with this server's id is in the cluster: the data folder was copied; " +
+	"keep the original, and start the copy with an empty folder")
 
 // eventBacklog is how many of serf's events may wait for Run.
 const eventBacklog = 1024
