@@ -139,6 +139,7 @@ func (t *Local) confirmAtNextLeader(ctx context.Context, cause error) error {
 	case t.read.snapshot >= t.db.Store.Changed():
 		return nil
 	case t.update != nil:
+		t.read.readIndex = readIndex{current: true} // as any later snapshot is
 		return graphstore.ErrConflict
 	}
 	return cause

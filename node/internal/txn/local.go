@@ -108,6 +108,12 @@ func (t *Local) snapshot(ctx context.Context, noWait bool) error {
 	if t.store != nil {
 		return nil
 	}
+	// What an earlier snapshot has shown stays in the results, unless it was an attempt at an update.
+	if t.update == nil && t.needsQuorum() {
+		if err := t.confirmRead(); err != nil {
+			return err
+		}
+	}
 	err := t.awaitReadIndex(ctx, noWait)
 	if err == nil {
 		t.store, err = t.db.Store.Begin(ctx, t.beginAttempt(noWait))

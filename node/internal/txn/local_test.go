@@ -224,6 +224,56 @@ func TestWhatTheNextLeaderCommittedIsNotMissed(t *testing.T) {
 	f.expect("MATCH (n:New) SET n.x = 1 RETURN n.x", "[1]")
 }
 
+// steppingDown believes that it leads for its first snapshot only.
+type steppingDown struct {
+	deposed
+	asked *int
+}
+
+func (s steppingDown) IsLeader() bool { *s.asked++; return *s.asked == 1 }
+
+func TestASnapshotIsConfirmedBeforeTheNextReplacesIt(t *testing.T) {
+	f := newFixture(t, counter)
+	f.catchUp = func() error { return consensus.ErrNotLeader }
+	for _, mode := range []Mode{AutoCommit, Implicit} {
+		f.db.Raft = steppingDown{asked: new(0)}
+		tx := f.begin(mode)
+		_, err := f.try(tx, "MATCH (c) CALL (c) { MATCH (n:None) DELETE n } IN TRANSACTIONS WITH count(c) AS n MATCH (c) RETURN n")
+		if err == nil {
+			err = tx.Commit()
+		}
+		if !errors.Is(err, consensus.ErrNotLeader) {
+			t.Errorf("mode %d: %v", mode, err)
+		}
+	}
+}
+
+func TestAnUpdateWithShownRowsAsksTheNextLeaderOnce(t *testing.T) {
+	const merge = "UNWIND range(1, 3) AS i MERGE (p:P {i: i}) RETURN p.i"
+	f := newFixture(t, merge)
+	asked := 0
+	f.db.Raft, f.catchUp = deposed{}, func() error {
+		asked++
+		f.auto("CREATE (:Unrelated)")
+		return nil
+	}
+	tx := f.begin(AutoCommit)
+	r, err := f.start(tx, merge)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer r.Close()
+	if first, err := r.(Buffered).CommitsBefore(1); first || err != nil {
+		t.Fatalf("commits before the first row: %t, %v", first, err)
+	}
+	if _, err = fetch(r, 1); err == nil {
+		err = tx.Commit()
+	}
+	if err != nil || asked != 1 {
+		t.Errorf("error %v after asking %d times", err, asked)
+	}
+}
+
 func TestFinalStatesStay(t *testing.T) {
 	for _, path := range [][]State{{Open, Committing, Committed}, {Open, Committing, Failed, Closed}, {Failed, Closed}} {
 		s := Starting
