@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"log/slog"
 	"testing"
+	"time"
 
 	"graticule/internal/testing/freeport"
 	"graticule/node"
@@ -24,6 +25,8 @@ func TestLateServersGetTheDefaultDatabase(t *testing.T) {
 		}}
 		if i > 0 {
 			m.cfg.Cluster.Listen = freeport.Address(t, "udp")
+			// Alone, the last server would be enough to bootstrap; it must wait for the seed's answer.
+			m.cfg.Emulate = []node.PeerDelay{{Addr: seed, RTT: 100 * time.Millisecond}}
 		}
 		c.members = append(c.members, m)
 		c.start(m)

@@ -38,7 +38,8 @@ type Directory struct {
 	joining chan struct{} // its one token is held while serf joins; serf would block on a mutex
 	telling chan struct{} // its one token is held while serf is told of a change of self
 
-	closed atomic.Bool
+	closed    atomic.Bool
+	discovery discovery
 
 	mu   sync.Mutex // guards self and the order of what is stored in now
 	self Member
@@ -67,6 +68,7 @@ func New(cfg Config) (*Directory, error) {
 		},
 	}
 	d.border.belong(cfg.Self.Formed)
+	d.beginDiscovery()
 	if d.serf, err = serf.Create(cfg.serf(d.gossip, d.border, tags, d.events)); err != nil {
 		return nil, errors.Join(fmt.Errorf("start gossip: %w", err), d.gossip.Shutdown())
 	}

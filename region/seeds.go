@@ -24,21 +24,26 @@ const (
 func (d *Directory) seeds() []string {
 	var out []string
 	for _, s := range d.cfg.Seeds {
-		if s != d.cfg.Self.Cluster && s != d.cfg.Network.Addr() && !slices.Contains(out, s) {
+		if !d.ownSeed(s) && !slices.Contains(out, s) {
 			out = append(out, s)
 		}
 	}
 	return out
 }
 
+func (d *Directory) ownSeed(seed string) bool {
+	return seed == d.cfg.Self.Cluster || seed == d.cfg.Network.Addr()
+}
+
 // seek joins through one seed, and again whenever the seed is not among the
 // living, for ever: that is what brings parts of a cluster together again that
 // have forgotten each other.
 func (d *Directory) seek(ctx context.Context, seed string) error {
-	pause := seekFirst
+	pause, first := seekFirst, true
 	for ctx.Err() == nil {
 		t := d.Topology()
 		if d.met(ctx, t, seed) {
+			d.seedTried(&first, true)
 			pause = seekFirst
 			look, stop := context.WithTimeout(ctx, seekMost) // a name may stand for more addresses by then
 			select {
@@ -49,6 +54,7 @@ func (d *Directory) seek(ctx context.Context, seed string) error {
 			continue
 		}
 		err := d.join(ctx, seed)
+		d.seedTried(&first, err == nil)
 		if err == nil {
 			pause = seekFirst
 			if d.met(ctx, d.Topology(), seed) {

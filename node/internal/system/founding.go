@@ -76,7 +76,10 @@ func (n *Database) agreeToFound(founders []string) bool {
 	if err != nil || m != nil {
 		return err == nil && slices.Equal(m.Voters, founders)
 	}
-	if time.Now().Before(n.pledged.until) && !n.pledged.to(founders) || !slices.Equal(n.founders(n.Members.Topology()), founders) {
+	if time.Now().Before(n.pledged.until) && !n.pledged.to(founders) || !n.Members.Discovered() {
+		return false
+	}
+	if t := n.Members.Topology(); n.seesCluster(t) || !slices.Equal(n.founders(t), founders) {
 		return false
 	}
 	n.pledged = Pledge{founders, time.Now().Add(pledgeMax)}
@@ -118,7 +121,9 @@ func (n *Database) leftOut(ctx context.Context) bool {
 		if m.ID == n.ID || m.Formed == "" || n.Peers.Call(ctx, m.ID, peer.Request{Op: "members", Database: local.SystemGroup}, &members) != nil {
 			continue
 		}
-		return len(members) > 0 && !slices.Contains(members, n.ID)
+		// A group that has elected a leader is a cluster of its own: its catalog cannot follow another log.
+		_, led := n.Group().Leader()
+		return len(members) > 0 && !slices.Contains(members, n.ID) && !led && n.Catalog.Applied().Index == 0
 	}
 	return false
 }

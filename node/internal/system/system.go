@@ -144,11 +144,9 @@ func (n *Database) form(ctx context.Context) (*Membership, error) {
 	defer tell.Stop()
 	for {
 		t := n.Members.Topology()
-		for _, m := range t.Alive() {
-			if m.ID != n.ID && m.Formed != "" {
-				joined := Membership{}
-				return &joined, n.writeMembership(joined)
-			}
+		if n.seesCluster(t) {
+			joined := Membership{}
+			return &joined, n.writeMembership(joined)
 		}
 		if m, err := n.readMembership(); m != nil || err != nil { // accepted in the meantime
 			return m, err
@@ -167,6 +165,11 @@ func (n *Database) form(ctx context.Context) (*Membership, error) {
 				"endpoints", n.Config.Seeds, "servers", len(t.Alive()), "wanted", n.Config.FoundingPrimaries)
 		}
 	}
+}
+
+// seesCluster reports whether another live server belongs to a cluster.
+func (n *Database) seesCluster(t *region.Topology) bool {
+	return slices.ContainsFunc(t.Alive(), func(m region.Member) bool { return m.ID != n.ID && m.Formed != "" })
 }
 
 // founders gives the ids that would found the cluster as this server sees it,
