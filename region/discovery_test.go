@@ -11,6 +11,7 @@ func untilDiscovered(r *running) time.Duration {
 	began := time.Now()
 	for tick := time.Tick(time.Millisecond); !r.Discovered() && time.Since(began) < time.Minute; {
 		<-tick
+		synctest.Wait() // for what happens at the same instant
 	}
 	return time.Since(began)
 }
