@@ -72,12 +72,8 @@ func (s *Store) refreshManifest() bool {
 	if s.small() {
 		return true
 	}
-	// On a full disk a manifest is what frees the pages of deleted data, but it must fit.
-	if st := s.state.Load(); s.cfg.Room.Err() != nil && uint64(st.file.ManifestCost(st.encode)) > s.cfg.Room.Free()/4 {
-		return false
-	}
 	err := s.writeManifest()
-	if err != nil {
+	if err != nil && !errors.Is(err, errManifestTooLarge) {
 		s.cfg.Logger.Warn("the page manifest was not written; the next start takes longer", "error", err)
 	}
 	return err == nil
@@ -101,11 +97,32 @@ func (s *Store) small() bool {
 	return err == nil && bytes <= smallStoreBytes
 }
 
+var errManifestTooLarge = errors.New("the page manifest waits for room")
+
+// manifestGuard returns a check that the rest of a manifest of st may be written, which other writers can change at any
+// time. A manifest only speeds up a start and frees pages, so it must not take the space that DROP DATABASE needs.
+func (s *Store) manifestGuard(st *state) func(written int64) error {
+	if s.cfg.Room == nil {
+		return func(int64) error { return nil }
+	}
+	cost := st.file.ManifestCost(st.encode)
+	return func(written int64) error {
+		if !s.cfg.Room.Affords(cost - written) {
+			return errManifestTooLarge
+		}
+		return nil
+	}
+}
+
 // writeManifest makes the pages of the newest state durable. It does not block Apply.
 func (s *Store) writeManifest() error {
 	p := s.pages.Load()
 	p.writing.Lock()
 	defer p.writing.Unlock()
+	guard := s.manifestGuard(s.state.Load())
+	if err := guard(0); err != nil {
+		return err
+	}
 	s.unsaved.saving.Lock()
 	st, err := s.saveLocked()
 	obsolete := p.journal.rotate()
@@ -121,7 +138,7 @@ func (s *Store) writeManifest() error {
 	if err != nil {
 		return err
 	}
-	err = p.file.WriteManifest(out, st.encode, func() error {
+	err = p.file.WriteManifest(out, func(e *paged.Encoder) { e.Guard(guard); st.encode(e) }, func() error {
 		if err := out.Sync(); err != nil {
 			return err
 		}

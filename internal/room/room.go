@@ -131,6 +131,12 @@ func (w *Watch) Fits(size int64) error {
 	return w.need(w.cfg.Low+size, 0)
 }
 
+// Affords reports whether a write that can wait should be made now: the minimum stays free after it, or it takes at most
+// a quarter of what is left.
+func (w *Watch) Affords(size int64) bool {
+	return w.Fits(size) == nil || w.need(4*size, 0) == nil
+}
+
 // Margin is Err for a follower, which goes on a little below the minimum. What its leader accepted before the two learned
 // of the shortage can then still commit.
 func (w *Watch) Margin() error {

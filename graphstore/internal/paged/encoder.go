@@ -14,7 +14,15 @@ type Encoder struct {
 	blocks bitmap
 	err    error
 	visit  func(*page) // if set, is called in place of writing a page
+
+	guard            func(written int64) error
+	written, guarded int64 // bytes of pages written so far, and at the last call of guard
 }
+
+const guardInterval = 1 << 20
+
+// Guard has check called with the bytes of pages written so far, after each MiB or so. Its error ends the manifest.
+func (e *Encoder) Guard(check func(written int64) error) { e.guard = check }
 
 // WriteManifest writes what encode describes to w, and makes all pages that it refers to durable. commit must then
 // replace the previous manifest durably; only after it succeeds are that one's pages released. One call at a time.
@@ -75,8 +83,16 @@ func (e *Encoder) page(p *page) {
 		e.visit(p)
 		return
 	}
+	if e.guard != nil && e.written-e.guarded >= guardInterval {
+		if e.guarded, e.err = e.written, e.guard(e.written); e.err != nil {
+			return
+		}
+	}
 	f := p.frame
 	f.mu.Lock()
+	if f.block == unwritten {
+		e.written += int64(p.size)
+	}
 	e.err = p.write()
 	block, checksum := f.block, f.checksum
 	f.mu.Unlock()
