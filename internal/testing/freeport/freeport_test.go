@@ -17,14 +17,29 @@ func TestNoAddressTwice(t *testing.T) {
 }
 
 func TestTakenPortsAreLeftOut(t *testing.T) {
-	a := Address(t, "tcp")
-	l, err := net.Listen("tcp", a)
-	if err != nil {
-		t.Fatal(err)
+	var a string
+	var l net.Listener
+	if !t.Run("listen", func(t *testing.T) { // the listener outlives the claim
+		var err error
+		a = Address(t, "tcp")
+		if l, err = net.Listen("tcp", a); err != nil {
+			t.Fatal(err)
+		}
+	}) {
+		return
 	}
 	defer l.Close()
 	last.Add(count - 1) // the next in turn is the one that is taken
 	if b := Address(t, "tcp"); b == a {
 		t.Fatalf("%s is given while a listener holds it", a)
+	}
+}
+
+// Another process may count from anywhere, and so arrive at a port whose server has not started yet.
+func TestClaimedPortsAreLeftOut(t *testing.T) {
+	a := Address(t, "tcp")
+	last.Add(count - 1)
+	if b := Address(t, "tcp"); b == a {
+		t.Fatalf("%s is given twice", a)
 	}
 }
