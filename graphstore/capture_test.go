@@ -344,7 +344,8 @@ func TestDamagedEventsGiveAnError(t *testing.T) {
 	for i := range int64(4) {
 		ends = append(ends, l.write(func(w writer) { w.node("A", i) }))
 		if i == 0 {
-			l.check(errors.Join(l.store.save(), l.store.db.Flush()))
+			// A flush starts a compaction, whose sound output could replace the damaged table. Compact waits for it.
+			l.check(errors.Join(l.store.save(), l.store.db.Compact(t.Context(), allKeys.Start, allKeys.End, false)))
 		}
 	}
 	hash := must[[32]byte](t)(l.store.Hash())
