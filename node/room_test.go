@@ -189,3 +189,45 @@ func TestALeaderWithAFullDiskMakesWay(t *testing.T) {
 	}
 	t.Logf("%d writes, %d failed", acknowledged.Load(), failed.Load())
 }
+
+// A replica on a full disk gets no newer snapshot, so to run a transaction again there is of no use.
+func TestAConflictOnAFullDiskGoesElsewhere(t *testing.T) {
+	t.Parallel()
+	disk := smallVolume(t, 160<<20)
+	c := startClusterWith(t, func(i int, cfg *node.Config) {
+		if i == 1 {
+			cfg.DataDir, cfg.Disk = filepath.Join(disk, "data"), smallDisk
+		}
+	}, "north", "north")
+	leader, full := c.driver("bolt", c.members[0]), c.driver("bolt", c.members[1])
+	c.run(full, "UNWIND range(1, 2000) AS i CREATE (:C {i: i, n: 0})", nil)
+	defer occupy(t, disk)()
+	want := int64(0)
+	eventually(t, 30*time.Second, "the replica on the full disk is behind", func() bool {
+		c.run(leader, "MATCH (c:C) SET c.n = c.n + 1", nil)
+		want++
+		s := full.NewSession(t.Context(), neo4j.SessionConfig{BookmarkManager: leader.ExecuteQueryBookmarkManager()})
+		defer func() { _ = s.Close(t.Context()) }()
+		_, err := s.Run(t.Context(), "RETURN 1", nil)
+		return err != nil && strings.Contains(err.Error(), "disk is full")
+	})
+
+	s := full.NewSession(t.Context(), neo4j.SessionConfig{})
+	defer func() { _ = s.Close(t.Context()) }()
+	tx, err := s.BeginTransaction(t.Context())
+	if err == nil {
+		_, err = tx.Run(t.Context(), "MATCH (c:C {i: 1}) SET c.n = c.n + 1", nil)
+	}
+	if err == nil {
+		err = tx.Commit(t.Context())
+	}
+	if codeOf(err) != "Neo.TransientError.General.DatabaseUnavailable" || !strings.Contains(err.Error(), "is full") {
+		t.Errorf("an explicit transaction gave %v", err)
+	}
+	if _, _, err := c.autoCommit(full, "MATCH (c:C) SET c.n = c.n + 1"); err != nil { // drivers do not retry it
+		t.Errorf("a large auto-commit update gave %v", err)
+	}
+	if got := c.run(leader, "MATCH (c:C) RETURN DISTINCT c.n", nil); len(got) != 1 || got[0][0] != want+1 {
+		t.Errorf("the counters are %v, want %d", got, want+1)
+	}
+}

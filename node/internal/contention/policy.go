@@ -46,6 +46,8 @@ const (
 	Deadlock
 	// Unavailable means that no leader answered. The commit may be in the log.
 	Unavailable
+	// Behind means that the replica cannot catch up, so a rerun here would get the same snapshot. It had no effect.
+	Behind
 )
 
 // CauseOf classifies err.
@@ -56,6 +58,8 @@ func CauseOf(err error) Cause {
 	case errors.Is(err, commit.ErrOutcomeUnknown), errors.Is(err, commit.ErrNotLeader),
 		errors.Is(err, failure.ErrNoLeader), errors.Is(err, failure.ErrNoAnswer):
 		return Unavailable
+	case errors.Is(err, failure.ErrReplicaFull):
+		return Behind
 	case errors.Is(err, graphstore.ErrDeadlock):
 		return Deadlock
 	case errors.Is(err, graphstore.ErrConflict), errors.Is(err, graphstore.ErrBaseTooOld),
@@ -113,10 +117,10 @@ func Next(s Situation) Action {
 		return Fail
 	case s.Work == Batch:
 		return nextForBatch(s)
+	case s.Work == Update && s.Cause != Other:
+		return Queue
 	case !s.Cause.Retryable():
 		return Fail
-	case s.Work == Update:
-		return Queue
 	case !s.Repeatable || s.Attempts > RerunsMax:
 		return Fail
 	case s.Work == Tail: // no driver retries it
@@ -131,6 +135,8 @@ func Next(s Situation) Action {
 
 func nextForBatch(s Situation) Action {
 	switch {
+	case s.Cause == Behind && s.Attempts <= localAttempts:
+		return Forward
 	case !s.Cause.Retryable() || s.Attempts >= batchAttemptsMax:
 		if s.Shared {
 			return Split

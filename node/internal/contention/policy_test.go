@@ -17,7 +17,7 @@ import (
 
 var (
 	workNames   = []string{"update", "batch", "transaction", "tail"}
-	causeNames  = []string{"other", "conflict", "deadlock", "unavailable"}
+	causeNames  = []string{"other", "conflict", "deadlock", "unavailable", "behind"}
 	actionNames = []string{"fail", "rerun", "rerun-locked", "reserve", "queue", "forward", "split"}
 )
 
@@ -69,6 +69,8 @@ func TestPolicyInvariants(t *testing.T) {
 				t.Errorf("%+v: work that may have committed runs again", s)
 			case (s.Work == Transaction || s.Work == Tail) && !s.Repeatable:
 				t.Errorf("%+v: work that cannot be repeated runs again", s)
+			case s.Cause == Behind && !slices.Contains([]Action{Queue, Forward, Split}, action):
+				t.Errorf("%+v: work runs again on the same snapshot", s)
 			case s.Cause == Deadlock && (action == RerunLocked || s.Work == Transaction):
 				t.Errorf("%+v: a deadlock keeps its locks", s)
 			case action != Split && (s.Cause == Other || attempts == batchAttemptsMax && s.Work != Update):
@@ -82,6 +84,7 @@ func TestCauseOf(t *testing.T) {
 	for err, want := range map[error]Cause{
 		nil: Other, errors.New("wrong"): Other, failure.ErrSeenOtherwise: Other, failure.ErrNotAsked: Unavailable,
 		graphstore.ErrBaseTooOld: Conflict, graphstore.ErrStaleTerm: Conflict, graphstore.ErrDeadlock: Deadlock,
+		failure.ErrReplicaFull:                                        Behind,
 		fmt.Errorf("commit: %w", graphstore.ErrConflict):              Conflict,
 		errors.Join(commit.ErrOutcomeUnknown, graphstore.ErrConflict): Unavailable,
 	} {

@@ -18,6 +18,7 @@ import (
 	"graticule/graphstore"
 	"graticule/internal/durable"
 	"graticule/internal/room"
+	"graticule/node/internal/contention"
 	"graticule/node/internal/failure"
 	"graticule/node/internal/lifecycle"
 	"graticule/node/internal/local"
@@ -351,6 +352,8 @@ func (d *Replica) CommitTx(ctx context.Context, c *graphstore.Commit) (applied c
 			return applied, d.sealedError()
 		case errors.Is(err, commit.ErrNotLeader), errors.Is(err, failure.ErrNoAnswer), errors.Is(err, failure.ErrNoLeader):
 		case errors.Is(err, room.ErrFull) && !d.fullForGood(err, began): // another server may lead soon
+		case contention.CauseOf(err) == contention.Conflict && d.heldBack(ctx):
+			return applied, failure.ErrReplicaFull
 		default:
 			return applied, err
 		}

@@ -204,6 +204,17 @@ func (d *Replica) fullForGood(err error, began time.Time) bool {
 	return errors.Is(err, room.ErrFull) && (len(d.Placement().Voters) == 1 || time.Since(began) > patience)
 }
 
+// heldBack reports whether a full disk keeps this replica from catching up with its leader. Every rerun of a
+// transaction would then meet the same conflict, and its reservations would delay the writers on other servers.
+func (d *Replica) heldBack(ctx context.Context) bool {
+	if d.n.Room.Err() == nil || d.LeadsHere() {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, local.OwnPatience)
+	defer cancel()
+	return errors.Is(d.Current(ctx), failure.ErrReplicaFull)
+}
+
 // WaitApplied waits until a copy on this server has applied an index. While the disk has no room the copy of a database
 // may not follow, and the error wraps failure.ErrReplicaFull.
 func (n *Set) WaitApplied(ctx context.Context, copy Waiter, index uint64) error {
