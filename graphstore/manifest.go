@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -31,6 +32,7 @@ type manifestSchedule struct {
 	backlog   int // roughly the records that such a start would read
 	running   bool
 	notBefore time.Time
+	waiting   atomic.Bool // the last attempt found no room, which is logged once
 }
 
 // addBacklog notes work that the manifest lacks, and has a new one written in the background once that is much. The
@@ -73,7 +75,8 @@ func (s *Store) refreshManifest() bool {
 		return true
 	}
 	err := s.writeManifest()
-	if err != nil && !errors.Is(err, errManifestTooLarge) {
+	waits := errors.Is(err, errManifestTooLarge)
+	if waited := s.pages.Load().schedule.waiting.Swap(waits); err != nil && (!waits || !waited) {
 		s.cfg.Logger.Warn("the page manifest was not written; the next start takes longer", "error", err)
 	}
 	return err == nil
