@@ -54,7 +54,7 @@ func countVotes(own string, answers []string, voters int) voteResult {
 // resolveConflicts holds a vote whenever gossip tells of a live server with this one's id. It returns ErrConflict after
 // a lost vote, with gossip shut down so that no farewell is sent in the name of the winner.
 func (d *Directory) resolveConflicts(ctx context.Context) error {
-	for {
+	for warned := false; ; {
 		select {
 		case <-d.border.contested:
 		case <-ctx.Done():
@@ -69,6 +69,10 @@ func (d *Directory) resolveConflicts(ctx context.Context) error {
 		case result == voteStop:
 			return errors.Join(ErrConflict, d.serf.Shutdown())
 		case result == voteRetry:
+			if !warned {
+				warned = true
+				d.cfg.Logger.Warn("another server has this server's id; one of them stops when a third server answers")
+			}
 			d.border.contest()
 		}
 	}

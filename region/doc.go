@@ -13,9 +13,9 @@
 // timer: those with this server as measured by the transport, those between
 // others from serf's network coordinates.
 //
-// Goroutines: serf's and memberlist's own, ended by Close; Run and one per seed
-// under it, ended with Run's context. Directory.mu is a leaf but for serf's own
-// locks; nothing that waits runs under it.
+// Goroutines: serf's and memberlist's own, ended by Close; Run, and under it one per
+// seed and one for votes on a duplicate id, ended with Run's context. Directory.mu
+// is a leaf but for serf's own locks; nothing that waits runs under it.
 //
 // The package must not import anything above floor 1; serf and memberlist are
 // imported here alone.
