@@ -39,12 +39,13 @@ func (n *Database) found(ctx context.Context, founders []string) bool {
 	if !n.agreeToFound(founders) {
 		return false
 	}
-	if !n.askFounders(ctx, "agree", founders) {
-		n.askFounders(ctx, "release", founders)
+	asked := append(witnesses(n.Members.Topology().Alive(), founders), founders...)
+	if !n.askFounders(ctx, "agree", founders, asked) {
+		n.askFounders(ctx, "release", founders, asked)
 		n.releasePledge(founders)
 		return false
 	}
-	for !n.askFounders(ctx, "found", founders) {
+	for !n.askFounders(ctx, "found", founders, founders) {
 		if time.Since(began) > secondRoundMax || !local.Sleep(ctx, local.DutyInterval) {
 			return false
 		}
@@ -52,10 +53,10 @@ func (n *Database) found(ctx context.Context, founders []string) bool {
 	return true
 }
 
-// askFounders puts a question to all founders but this one, and tells whether all say yes.
-func (n *Database) askFounders(ctx context.Context, op string, founders []string) bool {
+// askFounders puts a question about founders to all of asked but this server, and tells whether all say yes.
+func (n *Database) askFounders(ctx context.Context, op string, founders, asked []string) bool {
 	all := true
-	for _, id := range founders {
+	for _, id := range asked {
 		if id == n.ID {
 			continue
 		}
@@ -68,11 +69,14 @@ func (n *Database) askFounders(ctx context.Context, op string, founders []string
 	return all
 }
 
-// agreeToFound is the first round at a founder.
+// agreeToFound is the first round, at a founder or a witness.
 func (n *Database) agreeToFound(founders []string) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	m, err := n.readMembership()
+	if !slices.Contains(founders, n.ID) {
+		return err == nil && n.witness(m, founders)
+	}
 	if err != nil || m != nil {
 		return err == nil && slices.Equal(m.Voters, founders)
 	}
