@@ -31,18 +31,21 @@ func Of(err error) *status.Error {
 	case errors.Is(err, commit.ErrOutcomeUnknown), errors.Is(err, consensus.ErrOutcomeUnknown):
 		return status.New(status.TransactionCommitFailed, "08007", "It is not known whether the transaction was committed. Check before you run it again.")
 	case errors.Is(err, commit.ErrNotLeader), errors.Is(err, consensus.ErrNotLeader), errors.Is(err, ErrNoLeader), errors.Is(err, ErrNoAnswer):
-		return status.New(status.LeaderSwitch, "51N34", "No leader of the database can be reached now; nothing was written. Run the transaction again.")
+		return status.New(status.LeaderSwitch, "51N34",
+			"No leader of the database can be reached now. The transaction wrote nothing; run it again.")
 	case errors.Is(err, replication.ErrFormatLevel):
 		return status.New(status.UnsupportedOperation, "51N26", "%v.", err)
 	case errors.Is(err, peerauth.ErrNotEnabled), errors.Is(err, catalog.ErrServerDropped):
 		return status.New(status.Forbidden, "42NFF", "Not allowed here: %v. Connect to an enabled server.", err)
 	case errors.Is(err, headroom.ErrNoRoom):
 		return status.New(status.MemoryPoolOutOfMemory, "50N42",
-			"The leader has too little free memory for this commit. Nothing was written; retry, or use smaller transactions.")
+			"The leader has too little free memory for this commit. It wrote nothing; retry, or use smaller transactions.")
 	case errors.Is(err, ErrReplicaFull): // drivers look for another server
-		return status.New(status.DatabaseUnavailable, "08N09", "%v. Nothing was written; ask another server, or make room.", err)
+		return status.New(status.DatabaseUnavailable, "08N09",
+			"%v. The transaction wrote nothing; ask another server, or make room.", err)
 	case errors.Is(err, room.ErrFull):
-		return status.New(status.TransactionLogError, "50N42", "%v. Nothing was written; reads go on, and so do writes when there is room again.", err)
+		return status.New(status.TransactionLogError, "50N42",
+			"%v. The transaction wrote nothing; reads go on, and so do writes when there is room again.", err)
 	case errors.Is(err, context.Canceled):
 		return status.New(status.Terminated, "25N14", "The transaction has been terminated.")
 	}
