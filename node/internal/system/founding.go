@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
 	"time"
 
 	"graticule/node/internal/local"
@@ -33,40 +34,44 @@ func (p *Pledge) to(founders []string) bool {
 }
 
 // found proposes the founders, of whom this server is the first, to the others, and
-// tells whether all have accepted.
-func (n *Database) found(ctx context.Context, founders []string) bool {
+// tells whether all have accepted. If not, missing are those that refused or were silent.
+func (n *Database) found(ctx context.Context, founders []string) (ok bool, missing []string) {
 	began := time.Now()
 	if !n.agreeToFound(founders) {
-		return false
+		return false, nil
 	}
 	asked := append(witnesses(n.Members.Topology().Alive(), founders), founders...)
-	if !n.askFounders(ctx, "agree", founders, asked) {
-		n.askFounders(ctx, "release", founders, asked)
+	if agreed, missing := n.askFounders(ctx, "agree", founders, asked); len(missing) > 0 {
+		n.askFounders(ctx, "release", founders, agreed) // a pledge whose answer was lost expires
 		n.releasePledge(founders)
-		return false
+		return false, missing
 	}
-	for !n.askFounders(ctx, "found", founders, founders) {
-		if time.Since(began) > secondRoundMax || !local.Sleep(ctx, local.DutyInterval) {
-			return false
+	for {
+		_, missing = n.askFounders(ctx, "found", founders, founders)
+		if len(missing) == 0 || time.Since(began) > secondRoundMax || !local.Sleep(ctx, local.DutyInterval) {
+			return len(missing) == 0, missing
 		}
 	}
-	return true
 }
 
-// askFounders puts a question about founders to all of asked but this server, and tells whether all say yes.
-func (n *Database) askFounders(ctx context.Context, op string, founders, asked []string) bool {
-	all := true
-	for _, id := range asked {
-		if id == n.ID {
+// askFounders puts a question about founders to all of asked but this server, at once, and sorts them by their answers.
+func (n *Database) askFounders(ctx context.Context, op string, founders, asked []string) (yes, no []string) {
+	others := slices.DeleteFunc(slices.Clone(asked), func(id string) bool { return id == n.ID })
+	ok, errs := make([]bool, len(others)), make([]error, len(others))
+	var calls sync.WaitGroup
+	for i, id := range others {
+		calls.Go(func() { errs[i] = n.Peers.Call(ctx, id, peer.Request{Op: op, Servers: founders}, &ok[i]) })
+	}
+	calls.Wait()
+	for i, id := range others {
+		if errs[i] == nil && ok[i] {
+			yes = append(yes, id)
 			continue
 		}
-		var ok bool
-		if err := n.Peers.Call(ctx, id, peer.Request{Op: op, Servers: founders}, &ok); err != nil || !ok {
-			n.Log.Debug("a server does not join the founding yet", "server", id, "round", op, "error", err)
-			all = false
-		}
+		n.Log.Debug("a server does not join the founding yet", "server", id, "round", op, "error", errs[i])
+		no = append(no, id)
 	}
-	return all
+	return yes, no
 }
 
 // agreeToFound is the first round, at a founder or a witness.

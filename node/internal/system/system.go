@@ -151,9 +151,13 @@ func (n *Database) form(ctx context.Context) (*Membership, error) {
 		if m, err := n.readMembership(); m != nil || err != nil { // accepted in the meantime
 			return m, err
 		}
-		if founders := n.founders(t); len(founders) > 0 && founders[0] == n.ID && n.found(ctx, founders) {
-			m := Membership{Voters: founders}
-			return &m, n.writeMembership(m)
+		var missing []string
+		if founders := n.founders(t); len(founders) > 0 && founders[0] == n.ID {
+			var ok bool
+			if ok, missing = n.found(ctx, founders); ok {
+				m := Membership{Voters: founders}
+				return &m, n.writeMembership(m)
+			}
 		}
 		select {
 		case <-ctx.Done():
@@ -162,7 +166,8 @@ func (n *Database) form(ctx context.Context) (*Membership, error) {
 		case <-tick.C:
 		case <-tell.C:
 			n.Log.Warn("waiting for a cluster to join, or for enough servers to found one: look at their logs, and at dbms.cluster.endpoints",
-				"endpoints", n.Config.Seeds, "servers", len(t.Alive()), "wanted", n.Config.FoundingPrimaries)
+				"endpoints", n.Config.Seeds, "servers", len(t.Alive()), "wanted", n.Config.FoundingPrimaries,
+				"not_agreed", missing)
 		}
 	}
 }
