@@ -24,10 +24,14 @@ func (r reservations) Reserve(ctx context.Context, want commit.Reservation) (gra
 	ctx, cancel := context.WithTimeout(ctx, r.d.n.Dynamic().BookmarkTimeout)
 	defer cancel()
 	defer context.AfterFunc(r.d.Life, cancel)()
-	if err := r.call(ctx, "reserve", want, &grant); err != nil {
-		return grant, err
-	}
-	return grant, r.d.n.WaitApplied(ctx, r.d.Store, grant.Index)
+	return contention.ReserveCaughtUp(ctx, contention.Remote{
+		Reserve: func(ctx context.Context) (grant commit.Grant, err error) {
+			err = r.call(ctx, "reserve", want, &grant)
+			return grant, err
+		},
+		Release:     func(ctx context.Context) { r.Release(ctx, want.ID) },
+		WaitApplied: func(ctx context.Context, index uint64) error { return r.d.n.WaitApplied(ctx, r.d.Store, index) },
+	})
 }
 
 // Renew extends a reservation. A failure only lets it expire.
