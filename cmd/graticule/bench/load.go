@@ -136,7 +136,8 @@ func (w *crew) dismiss(ctx context.Context) {
 	}
 }
 
-// work runs the statement from all clients for the duration and gives how long each run took.
+// work runs the statement from all clients for the duration and gives how long each run took. Each client runs it at
+// least once, so that a round on a starved machine is never empty.
 func (w *crew) work(ctx context.Context, d time.Duration) ([]time.Duration, error) {
 	end := time.Now().Add(d)
 	times := make([][]time.Duration, len(w.runners))
@@ -145,7 +146,7 @@ func (w *crew) work(ctx context.Context, d time.Duration) ([]time.Duration, erro
 	for c, r := range w.runners {
 		wg.Go(func() {
 			values := make([]int64, len(w.load.params))
-			for at := time.Now(); at.Before(end); {
+			for at := time.Now(); at.Before(end) || len(times[c]) == 0; {
 				w.load.values(w.next[c], values)
 				w.next[c] += len(w.runners)
 				if errs[c] = r.run(ctx, values); errs[c] != nil {
@@ -178,7 +179,7 @@ const (
 // warmUp works until the rate has settled, or limit has passed.
 func (w *crew) warmUp(ctx context.Context, limit time.Duration) error {
 	best, steady := 0.0, 0
-	for begin := time.Now(); time.Since(begin) < limit; {
+	for begin := time.Now(); limit > 0 && (best == 0 || time.Since(begin) < limit); {
 		times, err := w.work(ctx, min(warmWindow, limit))
 		if err != nil {
 			return err
