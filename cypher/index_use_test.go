@@ -117,6 +117,7 @@ func TestIndexOrderIsThatOfOrderBy(t *testing.T) {
 		"s": {"'a'", "'B'", "''", "'é'", "'\\uD83D\\uDE00'", "'\\uFFFD'", "'ab'"}, "d": {"date('2024-01-01')", "date('-0001-01-01')", "date('2023-12-31')"},
 		"t": {"datetime('2024-01-01T00:00Z')", "datetime('2024-01-01T01:00+02:00')", "datetime('2024-01-01T00:00[Europe/Paris]')"}, "b": {"true", "false"},
 		"m": {"1", "'a'", "true", "2.5", "date('2024-01-01')", "time('10:00+01:00')", "localtime('10:00')", "datetime('2024-01-01T00:00Z')"}, "n": {"1", "2", "null"},
+		"g": {"1", "1.5", "-0.0", "0", "1.0/0.0", "-1.0/0.0", "9007199254740993", "9007199254740992.0"}, // f without NaN
 		"x": {"duration('P1M')", "duration('P40D')", "[1, 2]", "['a']", "point({x: 1, y: 2})", "1", "null", "date('2024-01-01')"},
 	}
 	plain, indexed := newDatabase(t), newDatabase(t)
@@ -129,7 +130,8 @@ func TestIndexOrderIsThatOfOrderBy(t *testing.T) {
 		t.Helper()
 		a, _, err := plain.run(query, nil)
 		b, _, err2 := indexed.run(query, nil)
-		if err != nil || err2 != nil || a != b {
+		// The zeros are equal, so ORDER BY may give them in either order.
+		if err != nil || err2 != nil || strings.ReplaceAll(a, "-0.0", "0") != strings.ReplaceAll(b, "-0.0", "0") {
 			t.Errorf("%s\nsorted   %s %v\nin order %s %v\nplan %s", query, a, err, b, err2, plan(indexed.explain(query)))
 		}
 	}
