@@ -4,8 +4,11 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
+
+	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 )
 
 // The archives are at mount points, which stay as empty folders while their file system is away.
@@ -103,4 +106,33 @@ func TestIdleArchiveGetsTheHashThatItLacks(t *testing.T) {
 		_, err := s.command("backup", "drill", dir, "--scratch", t.TempDir())
 		return err == nil
 	})
+}
+
+// Drivers run most commands in explicit transactions, and a switchover may follow as soon as the commit returns.
+func TestReadOnlyInATransactionWaitsForTheArchive(t *testing.T) {
+	t.Parallel()
+	s, dir := startSite(t, nil, "a"), t.TempDir()+"/orders"
+	s.do("system", "CREATE DATABASE orders OPTIONS {archiveURI: 'file://%s'} WAIT", dir)
+	s.flush("orders")
+	if err := os.Rename(dir, dir+".away"); err != nil {
+		t.Fatal(err)
+	}
+	const alter = "ALTER DATABASE orders SET ACCESS READ ONLY"
+	session := s.d.NewSession(t.Context(), neo4j.SessionConfig{DatabaseName: "system"})
+	defer func() { _ = session.Close(t.Context()) }()
+	tx, err := session.BeginTransaction(t.Context())
+	if err == nil {
+		_, err = tx.Run(t.Context(), alter, nil)
+	}
+	if err == nil {
+		err = tx.Commit(t.Context())
+	}
+	if err == nil || !strings.Contains(err.Error(), "READ ONLY is not confirmed") {
+		t.Errorf("without the archive the commit gave %v", err)
+	}
+	s.refuses("read only", "orders", "CREATE (:N)")
+	if err := os.Rename(dir+".away", dir); err != nil {
+		t.Fatal(err)
+	}
+	s.do("system", alter)
 }

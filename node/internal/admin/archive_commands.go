@@ -277,6 +277,24 @@ func (c *commander) awaitArchive(ctx context.Context, id string) []status.Notifi
 	return nil
 }
 
+// awaitArchivesOf is awaitArchive for the steps of an explicit transaction, whose commit can carry no notification. A
+// switchover relies on READ ONLY, so there the delay is an error; otherwise the archive's status tells of it.
+func (c *commander) awaitArchivesOf(ctx context.Context, steps []*step) error {
+	for _, s := range steps {
+		if !s.out.awaitsArchive {
+			continue
+		}
+		for _, note := range c.awaitArchive(ctx, s.out.database.ID) {
+			if s.out.database.ReadOnly {
+				return status.New(status.DatabaseUnavailable, "08N09",
+					"The commands are stored, but READ ONLY is not confirmed. %s Run the command again.", note.Description)
+			}
+			c.n.Log.Warn("an archive is behind after a command", "detail", note.Description)
+		}
+	}
+	return nil
+}
+
 // recreateWithArchives is anew with the options about archives. The new database is another history, so it needs
 // another location. Without one it keeps the old, whose refusal raises the alert.
 func (a *administration) recreateWithArchives(name string, options *graph.Map) (d *catalog.Database, err error) {

@@ -35,9 +35,17 @@ type Caller interface {
 // Commands returns the executor of a transaction's SHOW and administration commands.
 func (n *Service) Commands(t Caller) cypher.Commander { return &commander{n, t} }
 
-// CommitDraft applies the commands of an explicit transaction, all or none.
+// CommitDraft applies the commands of an explicit transaction, all or none, and waits for their archives.
 func (n *Service) CommitDraft(ctx context.Context, t Caller) error {
-	if err := t.Draft().commit(ctx, &commander{n, t}); err != nil {
+	c, steps := &commander{n, t}, t.Draft().steps
+	if err := c.commitDraft(ctx); err != nil {
+		return err
+	}
+	return c.awaitArchivesOf(ctx, steps)
+}
+
+func (c *commander) commitDraft(ctx context.Context) error {
+	if err := c.t.Draft().commit(ctx, c); err != nil {
 		return adminFailure(err)
 	}
 	return nil

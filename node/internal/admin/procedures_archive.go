@@ -225,7 +225,7 @@ func (c *commander) promote(ctx context.Context, args []graph.Value) ([][]graph.
 		return a.change(catalog.Command{AlterDatabase: x})
 	})
 	if err == nil && c.t.Draft() != nil { // as with WAIT: a rollback could not undo the rest
-		err = c.n.CommitDraft(ctx, c.t)
+		err = c.commitDraft(ctx)
 	}
 	if err != nil {
 		return nil, err
