@@ -1,6 +1,6 @@
 # The releases, built from the Git history. A shallow clone needs `git fetch --unshallow` first.
-# RELEASES lists them in the order of their format levels, 1 and 2; benchmarks compare with the first.
-RELEASES := aff88db be2a42f
+# RELEASES lists them in the order of their format levels, 1 to 3; benchmarks compare with the first.
+RELEASES := aff88db be2a42f e409760e
 RELEASED_COMMIT := $(firstword $(RELEASES))
 RELEASED_BINARY ?= build/graticule-$(RELEASED_COMMIT)
 CURRENT_BINARY = GRATICULE_CURRENT=$(abspath bin/graticule)

@@ -14,12 +14,14 @@ const (
 	Level1 FormatLevel = 1
 	// Level2 holds the formats added by the second release.
 	Level2 FormatLevel = 2
-	// Level3 holds the formats added since 0.2.0. It is the only level that may still change.
+	// Level3 holds the formats added by 0.3.0.
 	Level3 FormatLevel = 3
+	// Level4 holds the formats added since 0.3.0. It is the only level that may still change.
+	Level4 FormatLevel = 4
 )
 
 // SupportedLevel returns the highest level this build supports.
-func SupportedLevel() FormatLevel { return Level3 }
+func SupportedLevel() FormatLevel { return Level4 }
 
 // ErrFormatLevel means that an operation needs a level the cluster has not reached. It had no effect.
 var ErrFormatLevel = errors.New("the cluster's format level is too low")
