@@ -14,14 +14,21 @@ const (
 	leaseMax = 1 << 16
 )
 
-// LeasedIDs is an IDSource fed by leases. Its mutex guards the stocks; one
-// caller at a time refills while the others wait for it.
+// LeasedIDs is an IDSource fed by leases. One caller at a time asks for a lease, without the mutex, and the others
+// share its outcome.
 type LeasedIDs struct {
 	refill func(ctx context.Context, nodes, rels uint32) (Lease, error)
 
-	mu    sync.Mutex
-	nodes stock
-	rels  stock
+	mu      sync.Mutex
+	nodes   stock
+	rels    stock
+	pending *leaseRequest // nil unless a caller is waiting for refill
+}
+
+// leaseRequest is one call of refill.
+type leaseRequest struct {
+	done chan struct{}
+	err  error // for those who waited; nil if they should look at the stock again
 }
 
 // stock is what is left of a lease for one kind of entity.
@@ -64,16 +71,54 @@ func (l *LeasedIDs) RelID(ctx context.Context) (graph.RelID, error) {
 }
 
 func (l *LeasedIDs) take(ctx context.Context, from *stock) (uint64, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for from.next == from.end {
-		lease, err := l.refill(ctx, l.nodes.wants(), l.rels.wants())
+	for {
+		l.mu.Lock()
+		if id := from.next; id < from.end {
+			from.next++
+			l.mu.Unlock()
+			return id, nil
+		}
+		var err error
+		if r := l.pending; r != nil {
+			l.mu.Unlock()
+			err = r.wait(ctx)
+		} else {
+			r = &leaseRequest{done: make(chan struct{})}
+			l.pending = r
+			nodes, rels := l.nodes.wants(), l.rels.wants()
+			l.mu.Unlock()
+			err = l.request(ctx, r, nodes, rels)
+		}
 		if err != nil {
 			return 0, err
 		}
-		l.nodes.add(uint64(lease.FirstNode), lease.Nodes)
-		l.rels.add(uint64(lease.FirstRel), lease.Rels)
 	}
-	from.next++
-	return from.next - 1, nil
+}
+
+// request asks for a lease and adds it to the stocks.
+func (l *LeasedIDs) request(ctx context.Context, r *leaseRequest, nodes, rels uint32) (err error) {
+	var lease Lease
+	defer func() {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		if err == nil {
+			l.nodes.add(uint64(lease.FirstNode), lease.Nodes)
+			l.rels.add(uint64(lease.FirstRel), lease.Rels)
+		} else if ctx.Err() == nil { // the end of one transaction says nothing about the others
+			r.err = err
+		}
+		l.pending = nil
+		close(r.done)
+	}()
+	lease, err = l.refill(ctx, nodes, rels)
+	return err
+}
+
+func (r *leaseRequest) wait(ctx context.Context) error {
+	select {
+	case <-r.done:
+		return r.err
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
 }
