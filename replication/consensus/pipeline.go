@@ -34,6 +34,7 @@ type pipeline struct {
 	owed atomic.Pointer[raft.AppendEntriesRequest] // the last notice that found no place
 
 	active  time.Time // when there was last news for the member; only raft's sender uses it
+	polls   pollPacer // only raft's sender uses it
 	waiting bool      // a delayed notice is pending; guarded by followers.mu
 }
 
@@ -79,8 +80,10 @@ func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.App
 	a := &appending{start: time.Now(), args: args, resp: resp}
 	a.answer.Add(1)
 	if len(args.Entries) == 0 && args.LeaderCommitIndex <= p.known.Load() && !p.link.closed.Load() {
+		p.polls.pace(a.start)
 		return a, nil
 	}
+	p.polls = pollPacer{}
 	p.sending <- struct{}{}
 	defer func() { <-p.sending }()
 	p.sent.Store(lastOf(args)) // first: a commit that this message misses gets a notice
