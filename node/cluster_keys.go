@@ -21,7 +21,7 @@ func (n *Node) openKeys() error {
 	cfg := clusterkey.Config{
 		File: n.local.Path("cluster-key"), Secret: n.cfg.Secret, AcceptedSecret: n.cfg.AcceptedSecret,
 		Existing: err == nil || n.cfg.MaxFormatLevel == 1, // servers of level 1 know only the built-in key
-		Seeds:    n.cfg.Seeds, Logger: n.local.Log,
+		Seeds:    n.cfg.Seeds, Host: n.local.Host, Logger: n.local.Log,
 	}
 	if !n.cfg.NoAuth && n.cfg.Password != "neo4j" {
 		cfg.Password = n.cfg.Password

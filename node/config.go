@@ -12,6 +12,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"graticule/internal/host"
 	"graticule/node/internal/admin"
 	"graticule/routing"
 	"graticule/transport"
@@ -152,6 +153,9 @@ type Config struct {
 	SlowTraceThreshold time.Duration
 	Settings           []Setting // everything as given, for SHOW SETTINGS
 	Logger             *slog.Logger
+
+	// Host replaces the machine under the server, for the simulator; nil is the operating system.
+	Host *host.Host
 }
 
 // Address is where a server listens and what it tells others to dial.

@@ -41,8 +41,11 @@ func (n *Node) limitMemory() {
 	default:
 		n.sessions.Memory.Limit = int64(queryShare * available)
 	}
-	graph.SetSizeMax(n.sessions.Memory.Limit)
 	n.sessions.Memory.Heap = int64(heapShare * available)
+	if !n.local.Host.OwnsRuntime() {
+		return
+	}
+	graph.SetSizeMax(n.sessions.Memory.Limit)
 	if limit := n.cfg.Memory.processBytes(int64(available)); limit > 0 && os.Getenv("GOMEMLIMIT") == "" {
 		debug.SetMemoryLimit(limit)
 	}
@@ -53,6 +56,9 @@ const paceMost = 512 << 20
 
 // openPace lets the collector run less often under heavy traffic, and the page cache yield when memory is short.
 func (n *Node) openPace() (func(), error) {
+	if !n.local.Host.OwnsRuntime() {
+		return nil, nil
+	}
 	cache := n.replicas.PageCache
 	cached := func() int64 { return cache.Stats().Used }
 	pacer := gcpace.StartBeside(min(int64(paceShare*float64(availableMemory())), paceMost), cached)

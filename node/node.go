@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"net"
 	"net/http"
 	"os"
 	"runtime/debug"
@@ -85,6 +84,7 @@ func New(cfg Config) (*Node, error) {
 		return nil, err
 	}
 	n := &Node{cfg: cfg}
+	n.local.Host = cfg.Host
 	n.local.Log, n.local.ConfiguredName, n.local.DataDir = n.recentLog.Tee(cfg.Logger), cfg.Name, cfg.DataDir
 	n.local.Log = observe.Throttled(n.local.Log, "replication keeps failing", "did not trust a server")
 	n.local.EmulatedRTT = emulated(cfg.Emulate).RTT
@@ -127,6 +127,7 @@ func (n *Node) Run(ctx context.Context) error {
 	work, stopWork := context.WithCancel(context.WithoutCancel(gctx)) // outlives ctx: leadership is handed over first
 	defer stopWork()
 	defer n.closeLogs()
+	defer n.sessions.Close()
 	var undo []func()
 	defer func() {
 		for i := len(undo) - 1; i >= 0; i-- {
@@ -178,7 +179,9 @@ func (n *Node) Run(ctx context.Context) error {
 			return fmt.Errorf("%s: %w", step.name, err)
 		}
 	}
-	debug.FreeOSMemory() // what the start took and an idle server does not need
+	if n.local.Host.OwnsRuntime() {
+		debug.FreeOSMemory() // what the start took and an idle server does not need
+	}
 	n.local.Ready.Store(true)
 	n.local.Log.Info("ready", "server", n.local.ID, "name", n.local.Name(), "bolt", n.cfg.Bolt.Advertised, "http", n.cfg.HTTP.Advertised)
 	<-gctx.Done()
@@ -249,7 +252,7 @@ func (n *Node) openNetwork(group *errgroup.Group, work context.Context) (func(),
 		return nil, err
 	}
 	cfg := transport.Config{Server: n.local.ID, Listen: n.cfg.Cluster.Listen, Identity: identity, Logger: n.local.Log}
-	cfg.Realm = n.cfg.CloneName
+	cfg.Realm, cfg.Host = n.cfg.CloneName, n.local.Host
 	cfg.Limits.StreamWindow = int(windowShare * float64(availableMemory()))
 	if len(n.cfg.Emulate) > 0 {
 		cfg.Latency = emulated(n.cfg.Emulate)
@@ -273,7 +276,11 @@ func (n *Node) answerServers() (func(), error) {
 
 func (n *Node) openLogs() (func(), error) {
 	var err error
-	if n.local.Logs, err = consensus.OpenLogDB(consensus.LogConfig{Dir: n.local.Path("raft"), MustExist: n.wasVoter(), Room: n.local.Room, Wrote: n.wroteLog, Logger: n.local.Log}); errors.Is(err, syscall.EAGAIN) {
+	cfg := consensus.LogConfig{
+		Dir: n.local.Path("raft"), FS: n.local.Host.FS(), MustExist: n.wasVoter(), Room: n.local.Room, Wrote: n.wroteLog,
+		Logger: n.local.Log, OnFatal: n.local.Fatal,
+	}
+	if n.local.Logs, err = consensus.OpenLogDB(cfg); errors.Is(err, syscall.EAGAIN) {
 		return nil, fmt.Errorf("another server runs on the data folder %s; give each one its own: %w", n.cfg.DataDir, err)
 	} else if err != nil {
 		return nil, err
@@ -309,7 +316,7 @@ func (n *Node) openGossip(group *errgroup.Group, work context.Context) (func(), 
 		Self: region.Member{ID: n.local.ID, Name: n.local.Name(), Region: n.cfg.Region, Zone: n.cfg.Zone, Cluster: n.cfg.Cluster.Advertised, Bolt: n.cfg.Bolt.Advertised,
 			HTTP: n.cfg.HTTP.Advertised, Tags: n.cfg.Tags, Version: local.Version, Mode: n.cfg.systemMode(), Formed: local.Short(state.ClusterAs(n.cfg.CloneName)),
 			FormatLevel: int(system.OfferedLevel(n.cfg.MaxFormatLevel, state))},
-		Network: n.local.Network, Seeds: n.cfg.Seeds, Snapshot: n.local.Path("gossip"), Logger: n.local.Log,
+		Network: n.local.Network, Seeds: n.cfg.Seeds, Snapshot: n.local.Path("gossip"), Host: n.local.Host, Logger: n.local.Log,
 	})
 	if err != nil {
 		return nil, err
@@ -328,7 +335,7 @@ func (n *Node) tryBolt() (func(), error) {
 	if n.cfg.NoBolt {
 		return nil, nil
 	}
-	l, err := net.Listen("tcp", n.cfg.Bolt.Listen)
+	l, err := n.local.Host.Listen(n.cfg.Bolt.Listen)
 	if err != nil {
 		return nil, err
 	}
@@ -339,7 +346,7 @@ func (n *Node) openBolt(group *errgroup.Group) (func(), error) {
 	if n.cfg.NoBolt {
 		return n.http.Query.Close, nil
 	}
-	l, err := net.Listen("tcp", n.cfg.Bolt.Listen)
+	l, err := n.local.Host.Listen(n.cfg.Bolt.Listen)
 	if err != nil {
 		return nil, err
 	}
@@ -393,7 +400,7 @@ func (n *Node) openMetrics(group *errgroup.Group) (func(), error) {
 
 // serveHTTP serves h, over TLS if there is a configuration for that.
 func (n *Node) serveHTTP(group *errgroup.Group, listen string, secure *tls.Config, h http.Handler) (func(), error) {
-	l, err := net.Listen("tcp", listen)
+	l, err := n.local.Host.Listen(listen)
 	if err != nil {
 		return nil, err
 	}

@@ -7,7 +7,6 @@ import (
 	"sync"
 	"time"
 
-	"graticule/internal/resolve"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
 	"graticule/node/internal/readiness"
@@ -70,7 +69,7 @@ func (n *Node) awaitOwnName(ctx context.Context) error {
 	host, _, _ := net.SplitHostPort(n.cfg.Cluster.Advertised) // validated
 	var warned time.Time
 	for {
-		_, err := resolve.UDP(ctx, n.cfg.Cluster.Advertised)
+		_, err := n.local.Host.ResolveUDP(ctx, n.cfg.Cluster.Advertised)
 		if err == nil {
 			return nil
 		}

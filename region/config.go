@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/memberlist"
 	"github.com/hashicorp/serf/serf"
 
+	"graticule/internal/host"
 	"graticule/transport"
 )
 
@@ -20,7 +21,8 @@ type Config struct {
 	// Seeds are cluster addresses (host:port) of servers to find the others by;
 	// the own one may be among them. One that does not answer is tried for ever.
 	Seeds    []string
-	Snapshot string // file of the members met, to find them again without seeds; "" keeps none
+	Snapshot string     // file of the members met, to find them again without seeds; "" keeps none
+	Host     *host.Host // resolves names; nil is the operating system
 	Logger   *slog.Logger
 
 	ProbeInterval time.Duration // between questions to one other server; default 1 s

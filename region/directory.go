@@ -16,7 +16,7 @@ import (
 	"github.com/hashicorp/serf/serf"
 	"golang.org/x/sync/errgroup"
 
-	"graticule/internal/resolve"
+	"graticule/internal/host"
 )
 
 // ErrConflict means that gossip shut this server out: another one uses its id.
@@ -51,7 +51,7 @@ func New(cfg Config) (*Directory, error) {
 		return nil, err
 	}
 	cfg = cfg.withDefaults()
-	advertise, err := ownAddress(cfg.Self.Cluster)
+	advertise, err := ownAddress(cfg.Host, cfg.Self.Cluster)
 	if err != nil {
 		return nil, fmt.Errorf("resolve the advertised cluster address %s: %w", cfg.Self.Cluster, err)
 	}
@@ -78,8 +78,8 @@ func New(cfg Config) (*Directory, error) {
 
 // ownAddress resolves this server's advertised address. A name that stands for several
 // gives the one that this machine has.
-func ownAddress(advertised string) (*net.UDPAddr, error) {
-	all, err := resolve.UDP(context.Background(), advertised)
+func ownAddress(h *host.Host, advertised string) (*net.UDPAddr, error) {
+	all, err := h.ResolveUDP(context.Background(), advertised)
 	if err != nil {
 		return nil, err
 	}

@@ -11,8 +11,6 @@ import (
 	"time"
 
 	"github.com/hashicorp/serf/serf"
-
-	"graticule/internal/resolve"
 )
 
 const (
@@ -74,7 +72,7 @@ func (d *Directory) seek(ctx context.Context, seed string) error {
 // join exchanges the members with the servers at a seed's addresses. Serf joins one address at a time, so it is given
 // only those that have answered: a lookup or a dead seed must not hold up the others.
 func (d *Directory) join(ctx context.Context, seed string) error {
-	all, err := resolve.UDP(ctx, seed)
+	all, err := d.cfg.Host.ResolveUDP(ctx, seed)
 	if err != nil {
 		return err
 	}
@@ -122,7 +120,7 @@ func (d *Directory) met(ctx context.Context, t *Topology, seed string) bool {
 			alive[net.JoinHostPort(m.Addr.String(), strconv.Itoa(int(m.Port)))] = true
 		}
 	}
-	all, err := resolve.UDP(ctx, seed)
+	all, err := d.cfg.Host.ResolveUDP(ctx, seed)
 	return err == nil && !slices.ContainsFunc(all, func(a *net.UDPAddr) bool { return !alive[a.String()] })
 }
 

@@ -123,7 +123,7 @@ func (e *Endpoint) handle(s *stream) {
 	}
 	_ = s.SetReadDeadline(time.Time{})
 	if plain := kind &^ compressedKind; plain != kind && compressible(plain) {
-		kind, s.records = plain, &records{stream: s.Stream}
+		kind, s.records = plain, &records{stream: s.Stream, codec: &e.codec}
 	}
 	h, ok := e.handlers.Load(kind)
 	if !ok {

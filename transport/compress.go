@@ -24,16 +24,23 @@ const (
 
 var errBadRecord = errors.New("malformed record on a compressed stream")
 
-// Records are compressed independently, so all streams share one codec, and an idle stream holds no compression state.
-var (
-	recordEncoder = sync.OnceValues(func() (*zstd.Encoder, error) {
-		return zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithWindowSize(recordMax),
+// recordCodec serves all streams of an endpoint. Records are compressed independently, so an idle stream holds no
+// compression state.
+type recordCodec struct {
+	once    sync.Once
+	encoder *zstd.Encoder
+	decoder *zstd.Decoder
+}
+
+// open makes the codec at its first use. The options are valid, so neither constructor fails.
+func (c *recordCodec) open() *recordCodec {
+	c.once.Do(func() {
+		c.encoder, _ = zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithWindowSize(recordMax),
 			zstd.WithEncoderCRC(false))
+		c.decoder, _ = zstd.NewReader(nil, zstd.WithDecoderMaxMemory(recordMax))
 	})
-	recordDecoder = sync.OnceValues(func() (*zstd.Decoder, error) {
-		return zstd.NewReader(nil, zstd.WithDecoderMaxMemory(recordMax))
-	})
-)
+	return c
+}
 
 // CompressTo sets to which servers new streams that carry graph data are compressed. They must support format level 2.
 func (e *Endpoint) CompressTo(wanted func(server string) bool) { e.compress.Store(&wanted) }
@@ -48,19 +55,16 @@ func compressible(kind Kind) bool { return kind >= Raft && kind <= Query }
 // records compresses a stream. Each write is sent at once. A read may be repeated after a timeout; a write may not.
 type records struct {
 	stream io.ReadWriter
+	codec  *recordCodec
 	record []byte // what has arrived of the next record
 	plain  []byte // decoded and not yet read
 }
 
 func (r *records) Write(b []byte) (written int, err error) {
-	encoder, err := recordEncoder()
-	if err != nil {
-		return 0, err
-	}
 	out := make([]byte, recordHeader, recordHeader+min(len(b), recordMax)+32) // zstd may add a little
 	for chunk := range slices.Chunk(b, recordMax) {
 		if len(chunk) >= compressMin {
-			out = encoder.EncodeAll(chunk, out[:recordHeader])
+			out = r.codec.open().encoder.EncodeAll(chunk, out[:recordHeader])
 		}
 		header := recordPacked | (len(out) - recordHeader)
 		if len(chunk) < compressMin || len(out)-recordHeader >= len(chunk) {
@@ -101,11 +105,8 @@ func (r *records) next() error {
 	}
 	plain := r.record[recordHeader:]
 	if header&recordPacked != 0 {
-		decoder, err := recordDecoder()
-		if err == nil {
-			plain, err = decoder.DecodeAll(plain, nil)
-		}
-		if err != nil {
+		var err error
+		if plain, err = r.codec.open().decoder.DecodeAll(plain, nil); err != nil {
 			return fmt.Errorf("%w: %v", errBadRecord, err)
 		}
 	}

@@ -43,8 +43,10 @@ func TestCompressedStreamsAreCounted(t *testing.T) {
 	}
 }
 
+var testCodec recordCodec
+
 func recordsOf(r io.Reader) *records {
-	return &records{stream: struct {
+	return &records{codec: &testCodec, stream: struct {
 		io.Reader
 		io.Writer
 	}{Reader: r}}
@@ -55,7 +57,7 @@ func TestRecordsOfAnySize(t *testing.T) {
 		for _, noisy := range []int{0, size / 2, size} {
 			data, wire := make([]byte, size), new(bytes.Buffer)
 			_, _ = rand.NewChaCha8([32]byte{}).Read(data[:noisy])
-			if _, err := (&records{stream: wire}).Write(data); err != nil || wire.Len() > size+3*recordHeader {
+			if _, err := (&records{codec: &testCodec, stream: wire}).Write(data); err != nil || wire.Len() > size+3*recordHeader {
 				t.Fatalf("%d bytes became %d (%v)", size, wire.Len(), err)
 			}
 			if _, err := io.ReadAll(recordsOf(bytes.NewReader(wire.Bytes()[:wire.Len()-1]))); err == nil {
@@ -74,7 +76,7 @@ func TestGoldenRecords(t *testing.T) {
 	var wire bytes.Buffer
 	parts := [][]byte{[]byte("short"), bytes.Repeat([]byte("ab"), 500)}
 	for _, part := range parts {
-		_, _ = (&records{stream: &wire}).Write(part)
+		_, _ = (&records{codec: &testCodec, stream: &wire}).Write(part)
 	}
 	stored := golden.Check(t, "records.golden", golden.Bytes{Name: "records", Data: wire.Bytes()})
 	if got, err := io.ReadAll(recordsOf(bytes.NewReader(stored[0].Data))); err != nil || !bytes.Equal(got, bytes.Join(parts, nil)) {

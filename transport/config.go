@@ -6,6 +6,8 @@ import (
 	"log/slog"
 	"net"
 	"time"
+
+	"graticule/internal/host"
 )
 
 // Config is what Listen needs.
@@ -16,6 +18,7 @@ type Config struct {
 	Realm    string   // endpoints connect only to those with the same one; it keeps a clone from its original
 	Latency  *Latency // round trips added on purpose; nil adds none and costs nothing
 	Limits   Limits
+	Host     *host.Host   // opens the socket and resolves names; nil is the operating system
 	Logger   *slog.Logger // default: discard
 }
 

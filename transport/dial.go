@@ -12,8 +12,6 @@ import (
 	"time"
 
 	"github.com/quic-go/quic-go"
-
-	"graticule/internal/resolve"
 )
 
 // attempt is one dialling that all who want the same server wait for.
@@ -78,7 +76,7 @@ func (e *Endpoint) open(ctx context.Context, l *link, kind Kind, header []byte, 
 		return nil, err
 	}
 	if compress {
-		s.records = &records{stream: q}
+		s.records = &records{stream: q, codec: &e.codec}
 	}
 	return s, q.SetWriteDeadline(time.Time{})
 }
@@ -182,7 +180,7 @@ func (e *Endpoint) reach(ctx context.Context, all []*net.UDPAddr, identity *tls.
 
 // addresses gives all that a host and port stand for.
 func (e *Endpoint) addresses(ctx context.Context, addr string) ([]*net.UDPAddr, error) {
-	all, err := resolve.UDP(ctx, addr)
+	all, err := e.cfg.Host.ResolveUDP(ctx, addr)
 	if err != nil || e.resolve != "udp4" {
 		return all, err
 	}

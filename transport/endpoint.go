@@ -33,6 +33,7 @@ type Endpoint struct {
 	down     atomic.Pointer[func(server string, cause error)]
 	mail     mailboxes
 	compress atomic.Pointer[func(server string) bool]
+	codec    recordCodec
 	meter    meter
 
 	ctx    context.Context
@@ -50,27 +51,23 @@ func Listen(cfg Config) (*Endpoint, error) {
 		return nil, err
 	}
 	cfg = cfg.withDefaults()
-	addr, err := net.ResolveUDPAddr("udp", cfg.Listen)
-	if err != nil {
-		return nil, fmt.Errorf("resolve the cluster address %s: %w", cfg.Listen, err)
-	}
-	udp, err := net.ListenUDP("udp", addr)
+	socket, err := cfg.Host.ListenPacket(cfg.Listen)
 	if err != nil {
 		return nil, fmt.Errorf("listen on the cluster address %s: %w", cfg.Listen, err)
 	}
 	e := &Endpoint{
-		cfg: cfg, socket: newBatchSocket(udp), resolve: "udp", log: cfg.Logger, pool: newPool(),
+		cfg: cfg, socket: socket, resolve: "udp", log: cfg.Logger, pool: newPool(),
 		noise: newThrottle(1, 10), attempts: newThrottle(cfg.Limits.NewConnsPerSec, cfg.Limits.NewConnsPerSec),
 	}
-	if udp.LocalAddr().(*net.UDPAddr).IP.To4() != nil {
+	if socket.LocalAddr().(*net.UDPAddr).IP.To4() != nil {
 		e.resolve = "udp4"
 	}
-	if cfg.Latency != nil {
-		delayed, err := newDelayedSocket(udp, cfg.Latency, e.resolve)
-		if err != nil {
+	if udp, ok := socket.(*net.UDPConn); ok && cfg.Latency == nil {
+		e.socket = newBatchSocket(udp)
+	} else if ok {
+		if e.socket, err = newDelayedSocket(udp, cfg.Latency, e.resolve); err != nil {
 			return nil, errors.Join(err, udp.Close())
 		}
-		e.socket = delayed
 	}
 	e.ctx, e.cancel = context.WithCancelCause(context.Background())
 	reset := quic.StatelessResetKey(cfg.Identity.reset)

@@ -256,7 +256,7 @@ func (res *Result) Fetch(limit int64, emit func(row []graph.Value) error) (more 
 // next gets more rows from the run and tells whether there were any.
 func (res *Result) next() (more bool, err error) {
 	if res.from == nil {
-		res.from = startCoroutine(res.carryOut)
+		res.from = startCoroutine(res.run.env.Workers, res.carryOut)
 	}
 	rows, err, ok := res.from.next()
 	if !ok {

@@ -8,18 +8,53 @@ import (
 // sparesMax is how many coroutines wait for the next run; more are let go.
 const sparesMax = 64
 
-// spares are the coroutines that wait. They are of the process, since a stack that
-// has grown is what makes one worth keeping: a run on a new stack spends a fifth
-// of a point read's time on growing it.
-var spares struct {
-	sync.Mutex
-	waiting []*coroutine
+// spares are a server's coroutines that wait. A stack that has grown is what makes one worth keeping: a run on a new
+// stack spends a fifth of a point read's time on growing it.
+type spares struct {
+	mu     sync.Mutex
+	top    *coroutine
+	count  int
+	closed bool
+}
+
+// take returns nil if none waits.
+func (s *spares) take() *coroutine {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	c := s.top
+	if c != nil {
+		s.top, s.count = c.below, s.count-1
+	}
+	return c
+}
+
+// keep reports whether there was room.
+func (s *spares) keep(c *coroutine) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.closed || s.count == sparesMax {
+		return false
+	}
+	c.below, s.top, s.count = s.top, c, s.count+1
+	return true
+}
+
+// Close ends the goroutines that wait for the next statement.
+func (w *Workers) Close() {
+	w.spares.mu.Lock()
+	w.spares.closed = true
+	w.spares.mu.Unlock()
+	for c := w.spares.take(); c != nil; c = w.spares.take() {
+		c.stop()
+	}
 }
 
 // coroutine carries out one run after the other, stopping when it has some rows.
 type coroutine struct {
 	resume func() (*resultRows, bool)
 	stop   func()
+	owner  *Workers   // keeps it between runs; may be nil
+	below  *coroutine // in spares
 
 	work    func(push func(*resultRows) error) error
 	closing bool // the run at hand is to end at its next rows
@@ -31,16 +66,13 @@ type coroutine struct {
 var errClosed error = &errEnough{}
 
 // startCoroutine gives a coroutine for work, which begins with the first call of next.
-func startCoroutine(work func(push func(*resultRows) error) error) *coroutine {
-	spares.Lock()
+func startCoroutine(owner *Workers, work func(push func(*resultRows) error) error) *coroutine {
 	var c *coroutine
-	if n := len(spares.waiting); n > 0 {
-		c = spares.waiting[n-1]
-		spares.waiting = spares.waiting[:n-1]
+	if owner != nil {
+		c = owner.spares.take()
 	}
-	spares.Unlock()
 	if c == nil {
-		c = &coroutine{}
+		c = &coroutine{owner: owner}
 		c.resume, c.stop = iter.Pull(c.carryOut)
 	}
 	c.work, c.closing, c.ended, c.err = work, false, false, nil
@@ -89,13 +121,7 @@ func (c *coroutine) close() {
 }
 
 func (c *coroutine) release() {
-	spares.Lock()
-	if len(spares.waiting) < sparesMax {
-		spares.waiting = append(spares.waiting, c)
-		c = nil
-	}
-	spares.Unlock()
-	if c != nil {
+	if c.owner == nil || !c.owner.spares.keep(c) {
 		c.stop()
 	}
 }

@@ -32,6 +32,7 @@ type Workers struct {
 	Rows  float64 // that a step of a plan must expect to make to be helped; 0 means 100,000
 
 	busy, helped atomic.Int64
+	spares       spares
 }
 
 // take gives how many may help now, at most as many as are wanted.

@@ -9,13 +9,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"net/url"
 	"strings"
 	"time"
 
 	"github.com/minio/minio-go/v7"
 
+	"graticule/internal/host"
 	"graticule/internal/idle"
 )
 
@@ -43,10 +43,13 @@ func (o Options) openBucket(ctx context.Context, scheme, name, prefix string) (*
 	var err error
 	transport := o.Transport
 	if transport == nil {
-		if transport, err = minio.DefaultTransport(true); err != nil {
+		t, err := minio.DefaultTransport(true)
+		if err != nil {
 			return nil, err
 		}
-		transport.(*http.Transport).ResponseHeaderTimeout = 0 // the idle timeout covers it
+		t.ResponseHeaderTimeout = 0 // the idle timeout covers it
+		t.DialContext = cmp.Or(o.Host, host.FromContext(ctx)).Dialer(t.DialContext)
+		transport = t
 	}
 	b.connection, err = connect(ctx, scheme, idle.Transport{Base: transport, Timeout: cmp.Or(o.IdleTimeout, IdleTimeout)})
 	if err != nil {

@@ -9,6 +9,8 @@ import (
 	"net/url"
 	"strings"
 	"time"
+
+	"graticule/internal/host"
 )
 
 // IdleTimeout is how long a transfer may make no progress by default. A stalled request is tried once more.
@@ -18,6 +20,7 @@ const IdleTimeout = 90 * time.Second
 type Options struct {
 	Transport   http.RoundTripper
 	IdleTimeout time.Duration
+	Host        *host.Host // dials unless there is a Transport; nil is that of the context
 }
 
 // Folder is a directory, or a prefix in a bucket. Names contain no slash.

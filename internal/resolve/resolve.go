@@ -11,16 +11,18 @@ import (
 // firstHedge is how long a lookup may be unanswered before a second one starts. The interval doubles.
 const firstHedge = 500 * time.Millisecond
 
+// Lookup returns the IP addresses of a name. Each call must send a query of its own.
+type Lookup func(ctx context.Context, name string) ([]string, error)
+
 // UDP returns all addresses that host:port stands for, those of IPv4 first. Without an error there is at least one.
-func UDP(ctx context.Context, hostport string) ([]*net.UDPAddr, error) {
+func UDP(ctx context.Context, lookup Lookup, hostport string) ([]*net.UDPAddr, error) {
 	host, port, err := net.SplitHostPort(hostport)
 	if err != nil {
 		return nil, err
 	}
 	ips := []string{host}
 	if _, err := netip.ParseAddr(host); err != nil && host != "" {
-		// Unlike LookupIP, LookupHost does not share a query between callers.
-		if ips, err = hedged(ctx, host, net.DefaultResolver.LookupHost); err != nil {
+		if ips, err = hedged(ctx, host, lookup); err != nil {
 			return nil, err
 		}
 	}
@@ -39,7 +41,7 @@ func UDP(ctx context.Context, hostport string) ([]*net.UDPAddr, error) {
 }
 
 // hedged returns the first answer. No lookup is given up early, since a slow one may be the only kind that succeeds.
-func hedged(ctx context.Context, host string, lookup func(context.Context, string) ([]string, error)) ([]string, error) {
+func hedged(ctx context.Context, host string, lookup Lookup) ([]string, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	type answer struct {

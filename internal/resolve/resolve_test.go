@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -51,7 +52,7 @@ func TestHedgedLookups(t *testing.T) {
 
 func TestAddressesNeedNoLookup(t *testing.T) {
 	for _, address := range []string{"127.0.0.1:6000", "[::1]:6000", "[fe80::1%lo]:6000", ":6000"} {
-		if got, err := UDP(t.Context(), address); err != nil || fmt.Sprint(got) != "["+address+"]" {
+		if got, err := UDP(t.Context(), net.DefaultResolver.LookupHost, address); err != nil || fmt.Sprint(got) != "["+address+"]" {
 			t.Errorf("%s: %v, %v", address, got, err)
 		}
 	}

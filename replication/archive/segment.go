@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"sync"
 
 	"github.com/klauspost/compress/zstd"
 
@@ -93,18 +92,19 @@ func DecodeEntries(b []byte, first uint64) (entries []replication.Entry, _ error
 	return entries, nil
 }
 
-// The options are valid, so neither constructor fails.
-var (
-	compressor = sync.OnceValue(func() *zstd.Encoder {
-		e, _ := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(2),
-			zstd.WithWindowSize(1<<20), zstd.WithEncoderCRC(false))
-		return e
-	})
-	decompressor = sync.OnceValue(func() *zstd.Decoder {
-		d, _ := zstd.NewReader(nil, zstd.WithDecoderConcurrency(2), zstd.WithDecoderMaxMemory(segmentMax))
-		return d
-	})
-)
+// The codecs are made for each segment, which costs little beside its request. Their options are valid, so neither
+// constructor fails.
+
+func compressor() *zstd.Encoder {
+	e, _ := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1),
+		zstd.WithWindowSize(1<<20), zstd.WithEncoderCRC(false), zstd.WithLowerEncoderMem(true))
+	return e
+}
+
+func decompressor() *zstd.Decoder {
+	d, _ := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(segmentMax))
+	return d
+}
 
 func encodeSegment(h Header, entries []replication.Entry, to backup.Recipients) ([]byte, error) {
 	text, err := json.Marshal(h)

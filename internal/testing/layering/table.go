@@ -69,7 +69,6 @@ var places = []place{
 	{"node/internal/rejoin", 6, 0},
 	{"node/internal/scrub", 6, 0},
 	{"node/internal/cdc", 6, 0},
-	{"node/internal/contention", 6, 0},
 	{"node/internal/lifecycle", 6, 0},
 	{"node/internal/logfile", 6, 0},
 	{"node/internal/rolemap", 6, 0},
@@ -125,6 +124,7 @@ var places = []place{
 	{"internal/testing/cases", 8, 0},
 	{"internal/testing/cases/overbolt", 8, 1},
 	{"internal/testing/cases/oracle", 8, 2},
+	{"internal/testing/sim", 8, 0},
 	{"e2e", 8, 0},
 	{"bench", 8, 0},
 	{"scripts", 8, 0},
@@ -143,7 +143,7 @@ var exceptions = map[[2]string]string{
 // owners says which packages alone import a library (the beginning of its
 // path), so that it can be replaced in one place.
 var owners = map[string][]string{
-	"github.com/cockroachdb/pebble":    {"graphstore", "replication/consensus", "internal/room", "internal/durable"}, // the store, the log, the seam for a full disk, its word for damage
+	"github.com/cockroachdb/pebble":    {"graphstore", "replication/consensus", "internal/room", "internal/durable", "internal/host", "internal/testing/sim"}, // the store, the log, the seam for a full disk, its word for damage
 	"github.com/hashicorp/raft":        {"replication/consensus"},
 	"github.com/hashicorp/serf":        {"region"},
 	"github.com/hashicorp/memberlist":  {"region"},

@@ -80,7 +80,7 @@ func (s *Service) RunEndings(ctx context.Context) {
 
 func (s *Service) recordEnding(ctx context.Context, e ending, at time.Time) {
 	put := func() error {
-		tree, err := storage.OpenTree(ctx, e.uri)
+		tree, err := s.storage().OpenTree(ctx, e.uri)
 		if err != nil {
 			return err
 		}

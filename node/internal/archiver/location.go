@@ -35,7 +35,7 @@ func (l location) current(ctx context.Context) catalog.Archive {
 
 // open opens the archive, and begins it unless the caller or the catalog knows that there was one.
 func (l location) open(ctx context.Context, existed bool) (*archive.Archive, error) {
-	tree, err := storage.OpenTree(ctx, l.uri)
+	tree, err := l.s.storage().OpenTree(ctx, l.uri)
 	if err != nil {
 		return nil, err
 	}

@@ -30,7 +30,9 @@ const (
 const awaitInterval = 20 * time.Millisecond
 
 // storage gives up on a silent bucket sooner than a backup does, so that another replica gets its turn.
-var storage = objectstore.Options{IdleTimeout: 15 * time.Second}
+func (s *Service) storage() objectstore.Options {
+	return objectstore.Options{IdleTimeout: 15 * time.Second, Host: s.Host}
+}
 
 // Service archives the databases that have a replica on this server.
 type Service struct {
@@ -126,7 +128,7 @@ func (s *Service) Statuses(ctx context.Context) map[string]Status {
 
 // Check returns why a database could not be archived at a URI, as far as this server can tell.
 func (s *Service) Check(ctx context.Context, uri string, owner archive.Owner) error {
-	tree, err := storage.OpenTree(ctx, uri)
+	tree, err := s.storage().OpenTree(ctx, uri)
 	if err != nil {
 		return err
 	}

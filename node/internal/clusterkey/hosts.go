@@ -16,8 +16,14 @@ const (
 	lookupTTL = time.Second
 )
 
-func systemLookup(ctx context.Context, host string) ([]netip.Addr, error) {
-	return net.DefaultResolver.LookupNetIP(ctx, "ip", host)
+func (c Config) lookup(ctx context.Context, name string) (ips []netip.Addr, err error) {
+	texts, err := c.Host.LookupHost(ctx, name)
+	for _, text := range texts {
+		if ip, err := netip.ParseAddr(text); err == nil {
+			ips = append(ips, ip)
+		}
+	}
+	return ips, err
 }
 
 // hostSet matches IP addresses against host names.

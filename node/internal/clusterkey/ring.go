@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/crypto/argon2"
 
+	"graticule/internal/host"
 	"graticule/transport"
 )
 
@@ -25,6 +26,8 @@ const (
 
 // Config is what decides a server's keys.
 type Config struct {
+	Host *host.Host // resolves names
+
 	File           string // keeps the derived key of a server without a secret
 	Secret         string
 	AcceptedSecret string // a second one, during a rotation
@@ -53,7 +56,7 @@ type Ring struct {
 
 // Open derives or loads the keys, and warns of weak ones.
 func Open(cfg Config) (*Ring, error) {
-	r := &Ring{cfg: cfg, hosts: hostSet{lookup: systemLookup}}
+	r := &Ring{cfg: cfg, hosts: hostSet{lookup: cfg.lookup}}
 	var err error
 	if cfg.Secret != "" {
 		err = r.addSecret(cfg.Secret)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"graticule/catalog"
+	"graticule/internal/host"
 	"graticule/internal/room"
 	"graticule/node/internal/generation"
 	"graticule/node/internal/observe"
@@ -22,6 +23,7 @@ type Resources struct {
 	ConfiguredName string // as configured
 	DataDir        string
 	EmulatedRTT    map[string]time.Duration // added on purpose, by cluster address
+	Host           *host.Host
 	Log            *slog.Logger
 	ID             string // UUID
 	Traces         *telemetry.Telemetry
@@ -37,4 +39,10 @@ type Resources struct {
 	Ready          atomic.Bool
 	Dropped        atomic.Bool // a peer said so: a server dropped while it was down receives no more of the catalog
 	Gate           peerauth.Gate
+}
+
+// Fatal ends the server because one of its stores cannot go on. It does not return.
+func (r *Resources) Fatal(err error) {
+	r.Log.Error("a store cannot go on", "error", err)
+	r.Host.Exit(3)
 }

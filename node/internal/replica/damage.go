@@ -44,7 +44,7 @@ type health struct {
 func (n *Set) openStore(ctx context.Context, def catalog.Database, h *health) (_ *graphstore.Store, anew bool, _ error) {
 	cfg := graphstore.Config{
 		Dir: n.Path("databases", def.ID, "store"), Incarnation: def.Incarnation, Room: n.Room, Buffer: n.StoreBuffer(),
-		PageCache: n.PageCache, Logger: n.Log, Strict: true, Level: n.FormatLevel,
+		PageCache: n.PageCache, Logger: n.Log, Strict: true, Level: n.FormatLevel, FS: n.Host.FS(), OnFatal: n.Fatal,
 		ChangeRetention: func() graphstore.ChangeRetention { return n.Dynamic().ChangeRetention },
 		OnStopped:       func(cause error) { n.quarantine(def, cause) },
 		OnDamage:        func(d graphstore.Damage) { n.noteDamage(&def, h, d) },

@@ -186,7 +186,7 @@ func (n *Set) openDatabase(ctx context.Context, def catalog.Database, role strin
 	if damaged { // the store was restored by linking all tables of the snapshot, the vital ones too
 		d.Group.RenewSnapshot()
 	}
-	d.Door = commit.NewDoor(d.Group, store, n.Archiving.now, n.Traces)
+	d.Door = commit.NewDoor(d.Group, store, n.now, n.Traces)
 	d.Door.FollowCapture(d.wantedCapture)
 	d.wg.Go(func() { d.tendDamage(ctx) })
 	d.wg.Add(1)

@@ -26,7 +26,7 @@ const applyWait = time.Second
 func (n *Set) openAside(def *catalog.Database, dir string) (*graphstore.Store, error) {
 	return graphstore.Open(graphstore.Config{
 		Dir: dir, Incarnation: def.Incarnation, Room: n.Room, Buffer: n.StoreBuffer(), PageCache: n.PageCache,
-		Logger: n.Log, Strict: true,
+		Logger: n.Log, Strict: true, OnFatal: n.Fatal,
 		OnDamage: func(graphstore.Damage) {}, // what reads the damage fails, and the server stays up
 	})
 }

@@ -114,7 +114,7 @@ func (n *Set) runRefill(ctx context.Context, def *catalog.Database, member conse
 	dir := filepath.Join(tmp, "store")
 	store, err := graphstore.Open(graphstore.Config{
 		Dir: dir, Incarnation: def.Incarnation, Room: n.Room, Buffer: n.StoreBuffer(), PageCache: n.PageCache, Logger: n.Log,
-		Level: n.FormatLevel, Strict: true,
+		Level: n.FormatLevel, Strict: true, OnFatal: n.Fatal,
 		OnDamage: func(graphstore.Damage) {}, // the feed or the installation then fails, and starts over
 	})
 	if err != nil {

@@ -40,7 +40,7 @@ type Archiving struct {
 	restores sync.Map // *atomic.Pointer[Restoring] by folder
 }
 
-func (a *Archiving) now() time.Time { return time.Now().Add(a.ClockOffset) }
+func (n *Set) now() time.Time { return n.Host.Now().Add(n.Archiving.ClockOffset) }
 
 func (a *Archiving) retain(database string) func() (uint64, int64) {
 	if a.RetainLog == nil {

@@ -26,7 +26,7 @@ func (n *Set) WatchDisk(group *errgroup.Group, work context.Context) (func(), er
 		return nil, fmt.Errorf("make data folder: %w", err)
 	}
 	var err error
-	n.Room, err = room.Open(room.Config{Dir: n.Config.DataDir, Low: n.Config.DiskLow, Reserve: n.Config.DiskReserve, Restart: true, Logger: n.Log, Changed: func(error) {
+	n.Room, err = room.Open(room.Config{Dir: n.Config.DataDir, Low: n.Config.DiskLow, Reserve: n.Config.DiskReserve, Restart: true, Free: n.Host.FreeBytes, Logger: n.Log, Changed: func(error) {
 		select {
 		case n.roomed <- struct{}{}:
 		default: // one is waiting

@@ -123,6 +123,7 @@ func (n *Set) stage(ctx context.Context, database string, s Seed) (result *archi
 	} else {
 		from := seedsource.Opener{
 			Limits: s.Limits, ImportDir: n.Config.ImportDir, Blocklist: n.Config.BlockedNets, IdleTimeout: seedsource.IdleTimeout,
+			Host: n.Host,
 		}
 		if result, err = n.readSource(ctx, from, s, dir); err != nil && s.Confined {
 			n.Log.Warn("a seed cannot be read", "error", err)

@@ -15,6 +15,7 @@ import (
 	"syscall"
 	"time"
 
+	"graticule/internal/host"
 	"graticule/internal/idle"
 	"graticule/internal/netblock"
 )
@@ -39,6 +40,7 @@ type Opener struct {
 	ImportDir   string
 	Blocklist   []netip.Prefix
 	IdleTimeout time.Duration
+	Host        *host.Host
 }
 
 // File opens a file by its absolute path.
@@ -91,7 +93,7 @@ func (o Opener) transport() *http.Transport {
 	}}
 	t := &http.Transport{DisableKeepAlives: true}
 	t.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
-		c, err := dialer.DialContext(ctx, network, address)
+		c, err := o.Host.Dialer(dialer.DialContext)(ctx, network, address)
 		if err != nil {
 			return nil, err
 		}

@@ -39,13 +39,18 @@ type Manager struct {
 	hosted      sync.Map     // *hosted by *replica.Replica
 	directories sync.Map     // *composite.Directory by name
 	emptyStore  func() (*graphstore.Store, error)
+	openedEmpty atomic.Pointer[graphstore.Store]
 	gateway     gateway
 	warned      atomic.Pointer[time.Time] // when unknown routing names were last logged
 }
 
 // Init prepares what all sessions share.
 func (m *Manager) Init() {
-	m.emptyStore = sync.OnceValues(graphstore.OpenMemory)
+	m.emptyStore = sync.OnceValues(func() (*graphstore.Store, error) {
+		store, err := graphstore.OpenMemory()
+		m.openedEmpty.Store(store)
+		return store, err
+	})
 	m.Activity.Server, m.Activity.LockTables = m.Resources, m.lockTables
 	// Half of the memory is for estimates that prove too low, and for light statements.
 	m.Admission.Slots, m.Admission.Memory = runtime.GOMAXPROCS(0), m.Memory.Limit/2
@@ -55,6 +60,14 @@ func (m *Manager) Init() {
 		workers = runtime.GOMAXPROCS(0) - 1
 	}
 	m.workers.Limit = max(workers-1, 0) // a statement's own goroutine is one of them
+}
+
+// Close releases what the sessions shared, after the last has ended.
+func (m *Manager) Close() {
+	m.workers.Close()
+	if store := m.openedEmpty.Swap(nil); store != nil {
+		_ = store.Close() // it is in memory
+	}
 }
 
 func (m *Manager) lockTables() []activity.LockTable {

@@ -25,7 +25,9 @@ const (
 	proposalsMax = 4096
 )
 
-var storage = objectstore.Options{IdleTimeout: 10 * time.Second}
+func (s *Service) storage() objectstore.Options {
+	return objectstore.Options{IdleTimeout: 10 * time.Second, Host: s.Host}
+}
 
 // follower mirrors an archive into the log of one primary, while that leads.
 type follower struct {
@@ -125,7 +127,7 @@ func (f *follower) list(ctx context.Context) (*archive.Contents, error) {
 		}
 	}
 	if f.archive == nil {
-		tree, err := storage.OpenTree(ctx, f.config.PullURI)
+		tree, err := f.s.storage().OpenTree(ctx, f.config.PullURI)
 		if err != nil {
 			return nil, err
 		}

@@ -144,7 +144,7 @@ func (f *follower) drain(ctx context.Context, planned bool) error {
 func (f *follower) fence(ctx context.Context, txn uint64) error {
 	ctx, cancel := context.WithTimeout(ctx, fenceWait)
 	defer cancel()
-	tree, err := storage.OpenTree(ctx, f.config.PullURI)
+	tree, err := f.s.storage().OpenTree(ctx, f.config.PullURI)
 	if err != nil {
 		return err
 	}

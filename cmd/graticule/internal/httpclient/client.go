@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/url"
 	"os"
@@ -19,6 +20,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"graticule/internal/bearer"
+	"graticule/internal/host"
 )
 
 // Flags are the credentials and trust given on a command line.
@@ -57,6 +59,10 @@ func (f *Flags) Client(address string) (*Client, error) {
 		return nil, errors.New("expected a server's HTTP address: host:port, http://host:port or https://host:port")
 	}
 	transport := http.DefaultTransport.(*http.Transport).Clone()
+	dial := transport.DialContext
+	transport.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
+		return host.FromContext(ctx).Dialer(dial)(ctx, network, address)
+	}
 	c := &Client{
 		base: base, transport: transport, clusterName: base.Hostname(),
 		user: cmp.Or(f.user, os.Getenv("NEO4J_USERNAME")), password: cmp.Or(f.password, os.Getenv("NEO4J_PASSWORD")),
