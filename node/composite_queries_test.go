@@ -127,6 +127,7 @@ func (s *shop) testUse(t *testing.T, session neo4j.SessionWithContext) {
 		"UNWIND [2, 3, 1] AS i CALL { WITH i USE shop.eu MATCH (p:P {id: i}) WITH p, 7 AS i RETURN p.id + i AS x } RETURN i, x", "[[2 9] [1 8]]",
 		"UNWIND [2, 3] AS i CALL { USE shop.eu WITH i MATCH (p:P {id: i}) RETURN count(p) AS n } RETURN i, n", "[[2 1] [3 0]]",
 		"UNWIND [2, 3] AS `a``\\\\b` OPTIONAL CALL (*) { USE shop.us MATCH (p:P {id: `a``\\\\b`}) RETURN p.at AS at } RETURN at", "[[us] [<nil>]]",
+		"UNWIND [0, 5] AS k CALL (k) { WITH k WHERE k <> 0 CALL (k) { USE shop.eu RETURN 10 / k AS v } RETURN v } RETURN v", "[[2]]",
 		"UNWIND [1, 2] AS i CALL { WITH * USE shop.us RETURN i * $two AS x // a comment\n } RETURN x", "[[2] [4]]",
 		"CYPHER 25 USE shop.eu { "+first+" UNION RETURN 'x' AS at } UNION USE shop.us "+first, "[[eu] [x] [us]]",
 		"CYPHER 25 USE shop.eu MATCH (p:P) RETURN p.id AS id NEXT USE shop.us MATCH (q:P {id: id}) RETURN count(*), max(q.at)", "[[2 us]]",

@@ -239,7 +239,7 @@ func (b *binder) afterProjection(e ast.Expr, p *ast.Projection, see, before *sco
 // repeats descends into e until it meets a projected expression or an operand that must be visible itself.
 func (b *binder) repeats(e ast.Expr, items map[string]ast.Expr, see *scope, mixed bool, c context) {
 	if item, ok := items[b.text(e)]; ok {
-		if mixed && !simple(item) && !b.aggregates(item) {
+		if mixed && !b.aggregates(item) && combinesVariables(item) {
 			b.fail(e, "AmbiguousAggregationExpression", "ORDER BY mixes an aggregation with the grouping expression '%s'. Project it in a preceding WITH first.", e.At().Text(b.source))
 		}
 		return
@@ -292,4 +292,16 @@ func (b *binder) constant(e ast.Expr, what string) {
 	b.fixed = what
 	b.require(e, b.expr(e, newScope(), context{}), isInt)
 	b.fixed = ""
+}
+
+// combinesVariables tells whether e reads more than one variable. Beside an aggregate the TCK forbids such a key.
+func combinesVariables(e ast.Expr) bool {
+	first := ""
+	return ast.Any(e, func(e ast.Expr) bool {
+		v, ok := e.(*ast.Variable)
+		if ok && first == "" {
+			first = v.Name
+		}
+		return ok && v.Name != first
+	})
 }

@@ -167,7 +167,8 @@ func (b *builder) solve(o *order, i int) bool {
 		b.ops[0] = covering(b.ops[0], x)
 	}
 	b.ops = append(b.ops, step)
-	if !b.p.repeatable && !pruned { // no later part can share a relationship with a pruned one
+	// No later part can share a relationship with a pruned one, and any may with shortestPath.
+	if !b.p.repeatable && !pruned && x.shortest == "" {
 		b.earlier = append(b.earlier, x)
 	}
 	have[x.slot] = true

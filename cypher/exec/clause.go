@@ -140,6 +140,7 @@ func (c *compiler) clauses(q *ast.SingleQuery) *chain {
 	var ordered orderedFrom
 	fed, asSet := c.fed, c.asSet
 	c.fed, c.asSet = false, false
+	all := !fed // every row comes this far
 	compiled := make([]compiledClause, len(q.Clauses))
 	var merged []*ast.Merge // that may still have rows to come
 	for i, cl := range q.Clauses {
@@ -208,7 +209,7 @@ func (c *compiler) clauses(q *ast.SingleQuery) *chain {
 			changed = writing{}
 		}
 		changed.clause(c, cl)
-		volatile := c.volatile
+		volatile, started := c.volatile, c.cutting.started()
 		switch cl := cl.(type) {
 		case *ast.Match:
 			if cl.Search != nil {
@@ -291,6 +292,10 @@ func (c *compiler) clauses(q *ast.SingleQuery) *chain {
 		default:
 			c.fail(cl, "UnexpectedSyntax", "This clause is not supported yet")
 		}
+		if !all {
+			c.cutting.guard(started)
+		}
+		all = all && keepsEveryRow(cl)
 		ordered.clause(c, cl, nil)
 		if compiled[i].volatile = c.volatile > volatile; c.onlyReads(cl) {
 			compiled[i].projection = ch.stages[len(ch.stages)-1].proj

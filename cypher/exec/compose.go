@@ -59,9 +59,13 @@ func (c *compiler) query(q *ast.Query) *queryPlan {
 func (c *compiler) single(part *ast.SingleQuery) *chain {
 	switch {
 	case part.Braced != nil:
+		fed := c.fed
 		sub := c.query(part.Braced)
 		ch := &chain{columns: sub.columns, slots: sub.resultSlots(), returns: sub.returns}
 		c.add(ch, "Apply", part, func(r *run, next sink, _ *errEnough) sink {
+			if fed { // behind NEXT it gets the whole table
+				return &querySink{heldRows{rowBuffer{r: r}}, sub, next}
+			}
 			return &flatSink{r: r, next: next, f: func(r *run, f frame, _ func() error) error { return sub.run(r, f, next.push) }}
 		}).sub = sub
 		return ch

@@ -166,7 +166,7 @@ func (c *compiler) subquery(cl *ast.CallSubquery, outer *scope) *queryPlan {
 	// Beside a write, a fragment must see what the earlier rows have done, so only a sole one can take all rows at once.
 	if sole := len(cl.Query.Parts) == 1 && cl.Query.Next == nil && cut.Parts[cl.Query.Parts[0]] != nil; sole ||
 		!c.isUpdating(cl.Query) {
-		plan.ahead = decided
+		plan.ahead = slices.DeleteFunc(decided, func(x *remote) bool { return x.guarded })
 	}
 	if cl.Transactions != nil {
 		cut.remotes = cut.remotes[:before]
@@ -279,4 +279,32 @@ func (s *batchSink) endAtGraphChange(f frame) error {
 	}
 	s.graph = to
 	return s.abandonOn(s.flush())
+}
+
+// started returns how many fragments enclosing operators may start so far.
+func (cut *cutting) started() int {
+	if cut == nil {
+		return 0
+	}
+	return len(cut.remotes)
+}
+
+// guard notes that the fragments from the given one on stand behind something that may drop rows.
+func (cut *cutting) guard(from int) {
+	for i := from; i < cut.started(); i++ {
+		cut.remotes[i].guarded = cut.remotes[i].needs > 0
+	}
+}
+
+// keepsEveryRow tells whether each row that enters a clause leaves it.
+func keepsEveryRow(cl ast.Clause) bool {
+	switch cl := cl.(type) {
+	case *ast.Let, *ast.Use:
+		return true
+	case *ast.With:
+		return cl.Where == nil && cl.Skip == nil && cl.Limit == nil
+	case *ast.CallSubquery:
+		return cl.Optional
+	}
+	return false
 }

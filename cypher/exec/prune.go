@@ -55,7 +55,7 @@ func (x *patternRel) step() *patternRel {
 // sharing returns the other parts of the pattern that could use the same relationship as x.
 func (p *pattern) sharing(x *patternRel) (others []*patternRel) {
 	for _, other := range p.rels {
-		if other.slot != x.slot && other.clause == x.clause && x.step().mayShare(other.step()) {
+		if other.slot != x.slot && other.shortest == "" && other.clause == x.clause && x.step().mayShare(other.step()) {
 			others = append(others, other)
 		}
 	}

@@ -28,6 +28,7 @@ type remote struct {
 	results         []int
 	needs           int // the slots below this one decide an invocation
 	writes          bool
+	guarded         bool // some rows of an enclosing CALL may not reach it, and must not make it fail
 	skip, limit     eval // may be nil
 }
 

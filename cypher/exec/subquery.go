@@ -50,7 +50,7 @@ func (c *compiler) callSubquery(cl *ast.CallSubquery) (*queryPlan, stage) {
 		results[i] = c.bind(name, anyVar)
 	}
 	if cl.Transactions != nil {
-		return plan, c.inTransactions(cl.Transactions, plan, results)
+		return plan, c.inTransactions(cl.Transactions, plan, results, cl.Optional)
 	}
 	optional := cl.Optional
 	return plan, plan.batching(flat(func(r *run, f frame, emit func() error) error {

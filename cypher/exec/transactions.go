@@ -30,7 +30,7 @@ const defaultBatch = 1000 // rows of one inner transaction, as in Neo4j
 // inTransactions compiles CALL { … } IN TRANSACTIONS: rows are taken in batches,
 // each of which runs in a transaction of its own; with CONCURRENT several at
 // once, their rows handed on in the order of the batches.
-func (c *compiler) inTransactions(t *ast.InTransactions, plan *queryPlan, results []int) stage {
+func (c *compiler) inTransactions(t *ast.InTransactions, plan *queryPlan, results []int, optional bool) stage {
 	rows := constant(graph.Int(defaultBatch))
 	if t.Rows != nil {
 		rows = c.expr(t.Rows)
@@ -60,7 +60,7 @@ func (c *compiler) inTransactions(t *ast.InTransactions, plan *queryPlan, result
 	c.alone = true
 	c.batchClauses++
 	return func(r *run, next sink, enough *errEnough) sink {
-		return &batchSink{r: r, next: next, enough: enough, plan: plan, results: results, size: rows, concurrent: concurrent, onError: t.OnError, status: status, retry: t.Retry, retryFor: retryFor}
+		return &batchSink{r: r, next: next, enough: enough, plan: plan, results: results, optional: optional, size: rows, concurrent: concurrent, onError: t.OnError, status: status, retry: t.Retry, retryFor: retryFor}
 	}
 }
 
@@ -169,6 +169,7 @@ type batchSink struct {
 	enough     *errEnough
 	plan       *queryPlan
 	results    []int
+	optional   bool // a row without results goes on with nulls
 	size       eval
 	concurrent eval // most batches at once
 	onError    string
@@ -437,6 +438,7 @@ func (s *batchSink) solve(tx InnerTransaction, b *batch) error {
 			b.out = append(b.out, f)
 			continue
 		}
+		before := len(b.out)
 		err := s.plan.run(inner, slices.Clone(f), func(got frame) error {
 			row := slices.Clone(f)
 			for i, slot := range s.plan.resultSlots() {
@@ -449,6 +451,12 @@ func (s *batchSink) solve(tx InnerTransaction, b *batch) error {
 		})
 		if err != nil {
 			return err
+		}
+		if s.optional && len(b.out) == before {
+			for _, slot := range s.results {
+				f[slot] = graph.Null
+			}
+			b.out = append(b.out, f)
 		}
 	}
 	b.counters = inner.counters

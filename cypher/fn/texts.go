@@ -103,7 +103,9 @@ func texts() []Function {
 		{Name: "normalize", Min: 1, Max: 2, Eval: func(c *Context, a []graph.Value) (graph.Value, error) {
 			form := "NFC"
 			if len(a) > 1 {
-				form = a[1].AsString()
+				if form = ToText(a[1]); !slices.Contains([]string{"NFC", "NFD", "NFKC", "NFKD"}, form) {
+					return graph.Null, status.New(status.SyntaxError, "50N42", "Invalid normal form, expected NFC, NFD, NFKC, NFKD")
+				}
 			}
 			if a[0].Kind() != graph.KindString {
 				return graph.Null, NotOfType(a[0], "STRING", "Expected %s to be a STRING", Inspect(a[0]))
