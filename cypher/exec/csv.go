@@ -17,6 +17,7 @@ import (
 	"graticule/cypher/fn"
 	"graticule/graph"
 	"graticule/internal/csv"
+	"graticule/internal/safeurl"
 	"graticule/status"
 )
 
@@ -69,7 +70,7 @@ func (c *compiler) loadCSV(l *ast.LoadCSV) stage {
 		defer func() { r.csvFile, r.csvLine = "", 0 }()
 		plain, err := decompressed(in)
 		if err != nil {
-			return status.New(status.ExternalResourceFailed, "50N42", "Cannot load from URL '%s': %v", v.AsString(), err)
+			return status.New(status.ExternalResourceFailed, "50N42", "Cannot load from URL '%s': %v", safeurl.Text(v.AsString()), err)
 		}
 		return readCSV(r, plain, comma, l.Headers, func(row graph.Value) error {
 			f[slot] = row
@@ -125,7 +126,7 @@ func readCSV(r *run, in io.Reader, comma rune, headers bool, emit func(graph.Val
 				if !records.More() {
 					last = " (which is the last row in the file)"
 				}
-				r.csvFailure = fmt.Sprintf("Failure when processing file '%s' on line %d%s.", strings.TrimPrefix(r.csvFile, "file:"), n, last)
+				r.csvFailure = fmt.Sprintf("Failure when processing file '%s' on line %d%s.", strings.TrimPrefix(safeurl.Text(r.csvFile), "file:"), n, last)
 			}
 			return err
 		}
@@ -138,12 +139,13 @@ func openCSV(ctx context.Context, from Imports, address string, request Request)
 	if from.Refused != nil {
 		return nil, from.Refused
 	}
+	shown := safeurl.Text(address)
 	fail := func(format string, args ...any) error {
-		return status.New(status.ExternalResourceFailed, "50N42", "Cannot load from URL '%s': %s", address, fmt.Sprintf(format, args...))
+		return status.New(status.ExternalResourceFailed, "50N42", "Cannot load from URL '%s': %s", shown, fmt.Sprintf(format, args...))
 	}
 	u, err := url.Parse(address)
 	if err != nil || u.Scheme == "" {
-		return nil, status.New(status.ExternalResourceFailed, "50N42", "Invalid URL '%s': no protocol: %s ()", address, address)
+		return nil, status.New(status.ExternalResourceFailed, "50N42", "Invalid URL '%s': no protocol: %s ()", shown, shown)
 	}
 	switch u.Scheme {
 	case "file":
@@ -167,7 +169,7 @@ func openCSV(ctx context.Context, from Imports, address string, request Request)
 		}
 		file, err := root.Open(name)
 		if err != nil {
-			return nil, fail("Couldn't load the external resource at: %s ()", address)
+			return nil, fail("Couldn't load the external resource at: %s ()", shown)
 		}
 		return file, nil
 	case "http", "https":
@@ -180,7 +182,7 @@ func openCSV(ctx context.Context, from Imports, address string, request Request)
 			return nil, fail("%v", blocked)
 		}
 		if err != nil {
-			return nil, fail("%v", err)
+			return nil, fail("%v", safeurl.Cause(err))
 		}
 		if resp.StatusCode != http.StatusOK && (request.Method == "" || resp.StatusCode/100 != 2) {
 			resp.Body.Close()
@@ -188,5 +190,5 @@ func openCSV(ctx context.Context, from Imports, address string, request Request)
 		}
 		return resp.Body, nil
 	}
-	return nil, status.New(status.ExternalResourceFailed, "50N42", "Invalid URL '%s': unknown protocol: %s ()", address, u.Scheme)
+	return nil, status.New(status.ExternalResourceFailed, "50N42", "Invalid URL '%s': unknown protocol: %s ()", shown, u.Scheme)
 }

@@ -8,6 +8,7 @@ import (
 	"graticule/bolt"
 	"graticule/graph"
 	"graticule/node/internal/failure"
+	"graticule/node/internal/redact"
 	"graticule/status"
 )
 
@@ -27,7 +28,7 @@ func (s *Scheduler) work(j *job) {
 		if err != nil {
 			e := failure.Of(err)
 			again, pause = (j.Repeats || j.Countdown) && passes(e), max(pause, retryPause)
-			s.cfg.Log.Warn("background job failed", "job", j.Name, "user", j.actor, "continues", again, "error", e)
+			s.cfg.Log.Warn("background job failed", "job", j.Name, "user", j.actor, "continues", again, "error", redact.Failure(e))
 		}
 		if !again || !s.wait(j, pause) {
 			return

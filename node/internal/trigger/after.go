@@ -7,6 +7,7 @@ import (
 	"graticule/catalog"
 	"graticule/graph"
 	"graticule/node/internal/failure"
+	"graticule/node/internal/redact"
 	"graticule/replication"
 )
 
@@ -77,7 +78,8 @@ func (r *Runner) runPhase(ctx context.Context, e *Event, phase string) (last rep
 	for _, t := range inPhase(e.database, phase) {
 		at, err := r.transact(within(ctx), e, t)
 		if err != nil {
-			r.cfg.Log.Warn("trigger failed", "database", e.database.Name, "trigger", t.Name, "phase", phase, "error", failure.Of(err))
+			r.cfg.Log.Warn("trigger failed", "database", e.database.Name, "trigger", t.Name, "phase", phase,
+				"error", redact.Failure(failure.Of(err)))
 		}
 		if at.Index > last.Index {
 			last = at
