@@ -24,7 +24,12 @@ type External struct {
 	CatalogRoles bool     `json:"catalogRoles,omitempty"` // the roles granted to that user apply too
 	Link         string   `json:"link,omitempty"`         // the id at the provider, which that user must keep
 
-	// Only the server that took the login knows the rest, and checks it before it routes a transaction.
+	// Of the directory's answer, from format level 4 on.
+	DN            string    `json:"dn,omitempty"`
+	AnswerExpires time.Time `json:"answerExpires,omitzero"`
+
+	// The rest refers to the providers of this server.
+	standing  standing
 	issuer    *oidc.Provider
 	directory *directoryEntry
 }
@@ -33,6 +38,7 @@ type External struct {
 type directoryEntry struct {
 	asked    *ldap.Directory
 	name, dn string
+	loggedIn bool      // the directory has vouched for the login, which so ends with the entry
 	expires  time.Time // zero for never
 }
 
@@ -49,7 +55,7 @@ type login struct {
 // admit finds the linked user and the roles of a login. Roles never follow from a mere equality of names with a user of
 // the catalog, because a provider's users can often choose their names.
 func (n *Authenticator) admit(ctx context.Context, ps *providers, who login) (Principal, error) {
-	x := &External{issuer: ps.issuer(who.provider)}
+	x := &External{standing: checkedHere, issuer: ps.issuer(who.provider)}
 	p := Principal{Name: who.name, ID: who.provider + ":" + who.name, Provider: who.provider, Expires: who.expires, External: x}
 	u := who.user
 	if u == nil && ps.RequireLocalUser {
@@ -67,18 +73,13 @@ func (n *Authenticator) admit(ctx context.Context, ps *providers, who login) (Pr
 	if ps.authorizes(who.provider) {
 		x.Roles = who.roles
 	}
-	switch {
-	case who.provider == ProviderLDAP:
-		x.directory = &directoryEntry{ps.directory, who.name, who.subject, who.renew}
+	if x.directory = ps.entryFor(&p, u, who.subject); who.provider == ProviderLDAP {
+		x.directory.name, x.directory.asked, x.directory.expires = who.name, ps.directory, who.renew
+		n.noteAnswer(x, who.subject, who.renew)
 		return p, nil
-	case !ps.authorizes(ProviderLDAP) || !ps.directory.Searches():
-	case ps.RequireLocalUser && u.Links[ProviderLDAP] != "" && (who.user != nil || !ps.authorizes(who.provider)):
-		x.directory = &directoryEntry{dn: ldap.CanonicalDN(u.Links[ProviderLDAP])}
-	case !ps.RequireLocalUser && !ps.authorizes(who.provider):
-		x.directory = &directoryEntry{name: who.name}
 	}
 	if x.directory != nil {
-		if err := askDirectory(ctx, ps, &p); err != nil {
+		if err := n.askDirectory(ctx, ps, &p); err != nil {
 			return Principal{}, &LoginError{p.Name, ProviderLDAP, err}
 		}
 	} else if who.user != nil && x.CatalogRoles {
@@ -87,13 +88,34 @@ func (n *Authenticator) admit(ctx context.Context, ps *providers, who login) (Pr
 	return p, nil
 }
 
+// entryFor returns how to ask the directory about a principal, or nil if it has no say. u is the user of the catalog
+// with its name, and dn the entry that has logged in, if that is known.
+func (ps *providers) entryFor(p *Principal, u *catalog.User, dn string) *directoryEntry {
+	linked := ps.RequireLocalUser && p.InCatalog() && u != nil && u.Links[ProviderLDAP] != ""
+	switch {
+	case p.Provider == ProviderLDAP && linked:
+		return &directoryEntry{dn: ldap.CanonicalDN(u.Links[ProviderLDAP]), loggedIn: true}
+	case p.Provider == ProviderLDAP:
+		return &directoryEntry{name: p.Name, dn: dn, loggedIn: true}
+	case !ps.authorizes(ProviderLDAP) || !ps.directory.Searches():
+	case linked && (p.Provider == ProviderNative || !ps.authorizes(p.Provider)):
+		return &directoryEntry{dn: ldap.CanonicalDN(u.Links[ProviderLDAP])}
+	case !ps.RequireLocalUser && !ps.authorizes(p.Provider):
+		return &directoryEntry{name: p.Name}
+	}
+	return nil
+}
+
 // askDirectory replaces the roles that p has from the directory.
-func askDirectory(ctx context.Context, ps *providers, p *Principal) error {
+func (n *Authenticator) askDirectory(ctx context.Context, ps *providers, p *Principal) error {
 	x, entry := *p.External, *p.External.directory
 	u, err := ps.directory.Lookup(ctx, entry.name, entry.dn)
 	if err != nil {
 		return err
+	} else if entry.loggedIn && u.DN == "" {
+		return ldap.ErrRefused
 	}
+	n.noteAnswer(&x, u.DN, u.Expires)
 	if ps.authorizes(ProviderLDAP) {
 		x.Roles = u.Roles
 	}
@@ -105,6 +127,12 @@ func askDirectory(ctx context.Context, ps *providers, p *Principal) error {
 // renew refuses a principal whose provider has changed, and asks the directory again when its answer is too old.
 func (n *Authenticator) renew(p *Principal) error {
 	ps, x := n.providers.Load(), p.External
+	if x.standing == arrived {
+		n.adopt(ps, p)
+	}
+	if x.standing != checkedHere {
+		return nil
+	}
 	if x.issuer != nil && x.issuer != ps.issuer(p.Provider) {
 		return Expired()
 	}
@@ -112,10 +140,10 @@ func (n *Authenticator) renew(p *Principal) error {
 	if entry == nil || entry.asked == ps.directory && (entry.expires.IsZero() || time.Now().Before(entry.expires)) {
 		return nil
 	}
-	if !ps.directory.Searches() { // only the user's password opens it, and that is not kept
+	if ps.directory == nil || !ps.directory.Searches() { // only the user's password opens it, and that is not kept
 		return Expired()
 	}
-	switch err := askDirectory(context.Background(), ps, p); {
+	switch err := n.askDirectory(context.Background(), ps, p); {
 	case errors.Is(err, ldap.ErrRefused):
 		return Expired()
 	case err != nil:

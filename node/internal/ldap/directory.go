@@ -73,6 +73,14 @@ func (d *Directory) WithoutCache() *Directory {
 // Searches reports whether Lookup works, which takes the system account.
 func (d *Directory) Searches() bool { return d.cfg.UseSystemAccount }
 
+// AnswerExpiry returns when an answer that is given now must be renewed; zero for never.
+func (d *Directory) AnswerExpiry() time.Time {
+	if d.cache.ttl == 0 {
+		return time.Time{}
+	}
+	return time.Now().Add(d.cache.ttl)
+}
+
 // Authenticate checks a password.
 func (d *Directory) Authenticate(ctx context.Context, name, password string) (User, error) {
 	// Servers take a bind with an empty password for an anonymous one, and report success.

@@ -65,7 +65,7 @@ func (m *Manager) directory(def *catalog.Database) *composite.Directory {
 }
 
 // expectComposite finds out whether an auto-commit statement is on a composite database. It compiles differently there,
-// and does so before its transaction begins. Any other error is left to begin.
+// and does so before its transaction begins.
 func (t *transaction) expectComposite() error {
 	m, cfg := t.session.m, &t.config
 	state, _ := m.Catalog.State()
@@ -80,10 +80,17 @@ func (t *transaction) expectComposite() error {
 			return err
 		}
 	}
-	if grants, err := t.session.privileges(cfg.ImpersonatedUser); err == nil {
-		if def := m.compositeOf(cfg.Database, grants); def != nil {
-			t.scope.Database, t.onComposite = def, true
+	grants, err := t.session.privileges(cfg.ImpersonatedUser)
+	if err != nil { // a bookmark may cover the privilege to impersonate
+		if _, err = m.catchUp(t.scope.Context, cfg.Bookmarks); err == nil {
+			grants, err = t.session.privileges(cfg.ImpersonatedUser)
 		}
+	}
+	if err != nil {
+		return err
+	}
+	if def := m.compositeOf(cfg.Database, grants); def != nil {
+		t.scope.Database, t.onComposite = def, true
 	}
 	return nil
 }

@@ -85,6 +85,15 @@ func (s *session) actor(ctx context.Context) securitylog.Actor {
 	return s.client.Actor(ctx, s.principal.Name, s.principal.Provider)
 }
 
+// stillValid refuses a login that has expired or was revoked.
+func (s *session) stillValid() error {
+	if s.m.Config.NoAuth {
+		return nil
+	}
+	_, err := s.m.Auth.Authorize(&s.principal, "")
+	return err
+}
+
 // privileges returns those of the session's user, or of the one it impersonates.
 func (s *session) privileges(impersonated string) (*auth.Grants, error) {
 	return s.privilegesIn(context.Background(), impersonated)

@@ -51,6 +51,9 @@ func (r *result) start() error {
 	auto := t.scope.Mode == txn.AutoCommit
 	ready := t.usable
 	if auto {
+		if err := t.session.stillValid(); err != nil { // no other error may hide this one, on which drivers log in again
+			return err
+		}
 		ready = t.expectComposite
 	}
 	if err := ready(); err != nil {
