@@ -21,6 +21,7 @@ func (c *call) transact(work func(exec.InnerTransaction) error) (atCommit bool, 
 		}
 		if err := work(tx); err != nil {
 			tx.Rollback()
+			_ = tx.Failure(err) // the host must learn of it, because the caller may only count it
 			return false, err
 		}
 		err = tx.Commit(c.Context)

@@ -21,7 +21,8 @@ type InnerTransaction interface {
 	// Commit makes its writes durable; after an error there are none.
 	Commit(ctx context.Context) error
 	Rollback()
-	// Failure gives an error of its Graph as the *status.Error a client sees.
+	// Failure gives an error of its Graph as the *status.Error a client sees. The host learns of the error by it,
+	// so whoever goes on after one calls it too.
 	Failure(err error) error
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"graticule/cypher/ast"
 	"graticule/cypher/exec"
+	"graticule/graph"
 	"graticule/node/internal/auth"
 	"graticule/node/internal/failure"
 	"graticule/node/internal/observe"
@@ -17,8 +18,10 @@ import (
 	"graticule/status"
 )
 
-// auditedMax is how many events of an open transaction wait for its outcome.
-const auditedMax = 10_000
+const (
+	auditedMax  = 10_000 // events of an open transaction that wait for its outcome
+	recordedMax = 100    // events that a statement remembers having written
+)
 
 // Actor describes a client for the security log. ctx may carry its trace.
 func (c *Client) Actor(ctx context.Context, user, provider string) securitylog.Actor {
@@ -77,7 +80,7 @@ func (t *Transaction) Calls(procedure string, refused error) {
 		slices.ContainsFunc(s.prepared.Calls(), func(c exec.Call) bool { return strings.EqualFold(c.Name, procedure) }) {
 		return
 	}
-	if last := s.nestedCall.Swap(new(procedure)); last != nil && *last == procedure { // not for each row
+	if !t.once(procedure) {
 		return
 	}
 	e := securitylog.Event{Actor: t.actor(), Kind: securitylog.Command, Outcome: securitylog.Unknown, Database: t.request.Database}
@@ -88,10 +91,16 @@ func (t *Transaction) Calls(procedure string, refused error) {
 	t.tracker.Security.Record(e)
 }
 
+// logsHere reports whether this server writes the transaction's events. Those of another server's client are written
+// there. A transaction without a login is the server's own, as for a trigger.
+func (t *Transaction) logsHere() bool {
+	return t.request.Client.Origin == Direct || t.request.Login == ""
+}
+
 // audited reports whether the statement belongs in the security log, and whether a rollback undoes it.
 func (s *Statement) audited() (audited, transactional bool) {
 	p, t := s.prepared, s.tx
-	if p == nil || p.Explain() || t.tracker.Security == nil || t.request.Client.Origin != Direct {
+	if p == nil || p.Explain() || t.tracker.Security == nil || !t.logsHere() {
 		return false, false
 	}
 	switch p.Command().(type) {
@@ -143,15 +152,65 @@ func (t *Transaction) auditEnd(err error) {
 		t.tracker.Security.Record(e)
 	}
 	t.uncommitted, t.ended = nil, true
-	if err != nil && t.request.Client.Origin == Direct && !t.request.Constituent {
+	if told := refusalIn(err); told != nil && t.logsHere() && !t.request.Constituent && t.once(told.Message) {
 		t.tracker.Refused(t.actor(), t.request.Database, err)
 	}
 }
 
+// InnerFailed returns the error of an inner transaction as a client sees it. A refusal is recorded now, because ON ERROR
+// and apoc.periodic.* go on without the statement failing. Any goroutine of the statement may call it.
+func (t *Transaction) InnerFailed(err error) error {
+	told := failure.Of(err)
+	if refusalIn(told) != nil && t.once(told.Message) {
+		t.tracker.Refused(t.actor(), t.request.Database, told)
+	}
+	return told
+}
+
+// once reports whether the current statement has not yet recorded an event, so that none is written for each row.
+func (t *Transaction) once(event string) bool {
+	s := t.Statement()
+	if s == nil {
+		return true
+	}
+	s.recording.Lock()
+	defer s.recording.Unlock()
+	if slices.Contains(s.recorded, event) {
+		return false
+	}
+	if len(s.recorded) < recordedMax { // past it events repeat, and none is lost
+		s.recorded = append(s.recorded, event)
+	}
+	return true
+}
+
+// Terminate is Tracker.Terminate within a statement, whose line in the security log then names the transactions.
+func (t *Transaction) Terminate(g *auth.Grants, ids []string) ([][]graph.Value, error) {
+	rows, err := t.tracker.Terminate(g, ids)
+	if s := t.Statement(); s != nil {
+		s.recording.Lock()
+		defer s.recording.Unlock()
+		for _, row := range rows {
+			if !row[1].IsNull() {
+				s.terminated = append(s.terminated, row[0].AsString())
+			}
+		}
+	}
+	return rows, err
+}
+
+// refusalIn returns the error that refuses a user, if err is one.
+func refusalIn(err error) *status.Error {
+	if told := status.As(err); told != nil && strings.Contains(told.Code, ".Security.") {
+		return told
+	}
+	return nil
+}
+
 // Refused records err if it refuses a user who has logged in.
 func (tr *Tracker) Refused(who securitylog.Actor, database string, err error) {
-	told := status.As(err)
-	if told == nil || !strings.Contains(told.Code, ".Security.") {
+	told := refusalIn(err)
+	if told == nil {
 		return
 	}
 	message, _, _ := strings.Cut(told.Message, "\n")

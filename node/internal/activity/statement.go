@@ -2,6 +2,7 @@ package activity
 
 import (
 	"strconv"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -23,7 +24,9 @@ type Statement struct {
 	took     atomic.Int64 // nanoseconds; 0 until it has ended
 	progress atomic.Pointer[func() string]
 
-	nestedCall atomic.Pointer[string] // the procedure that Transaction.Calls has recorded last
+	recording  sync.Mutex // guards the fields below
+	recorded   []string   // see Transaction.once
+	terminated []string   // ids of the transactions that it has ended
 }
 
 // Start begins the record of a statement of t.

@@ -165,14 +165,6 @@ func (g *Grants) MayMonitor(database string) error {
 	return nil
 }
 
-// MayBackUp refuses a backup to those who do not manage servers, or are denied some of what it holds.
-func (g *Grants) MayBackUp(database string) error {
-	if d := g.state.Find(database); d != nil && g.Set.Hides(d.Name, d.ID == g.Home) {
-		return Forbidden("A backup of database '%s' holds data that is denied to %s.", d.Name, g.Whoami())
-	}
-	return g.DBMS("server_management")
-}
-
 // MayReadTraces refuses traces, which tell of all users' statements on all databases.
 func (g *Grants) MayReadTraces() error {
 	if g.Set.SeesAllTransactions() {

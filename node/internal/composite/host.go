@@ -146,7 +146,7 @@ type inner struct {
 func (i *inner) ID() string              { return i.id }
 func (i *inner) Graph() exec.Graph       { return i.empty }
 func (i *inner) Host() exec.Host         { return i.host }
-func (i *inner) Failure(err error) error { return failure.Of(err) }
+func (i *inner) Failure(err error) error { return i.outer.scope.Activity.InnerFailed(err) }
 func (i *inner) Rollback()               { i.host.Rollback(nil) }
 
 func (i *inner) Commit(context.Context) error {

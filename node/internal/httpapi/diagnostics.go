@@ -6,7 +6,9 @@ import (
 	"graticule/node/internal/auth"
 )
 
-var mayDiagnose = allOf("server_management")
+func mayDiagnose(g *auth.Grants, _ *http.Request) error {
+	return g.MayExport(auth.Copy{Outlet: auth.Diagnostics})
+}
 
 // serveDiagnostics shows the settings that SHOW SETTINGS would show the caller.
 func (n *Server) serveDiagnostics(w http.ResponseWriter, r *http.Request) {

@@ -1,11 +1,13 @@
 package httpapi
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 
 	"graticule/node/internal/auth"
 	"graticule/node/internal/diagnostics"
+	"graticule/node/internal/local"
 	"graticule/node/internal/securitylog"
 )
 
@@ -36,8 +38,8 @@ func (n *Server) Routes() []httpRoute {
 		{"GET /metrics", n.users(anyUser), n.MetricsHandler().ServeHTTP},    // filtered by database
 		{"GET /db/{database}/backup", n.users(mayBackUp), n.audited(securitylog.Backup, n.serveBackup)},
 		{"POST /db/{database}/backup/stored", n.users(mayBackUp), n.backupStored},
-		{"POST /db/system/backup/stored", n.users(mayBackUpSystem), n.backupStored},
-		{"GET /db/system/backup", n.users(mayBackUpSystem), n.audited(securitylog.Backup, n.serveSystemBackup)},
+		{"POST /db/system/backup/stored", n.users(mayBackUp), n.backupStored},
+		{"GET /db/system/backup", n.users(mayBackUp), n.audited(securitylog.Backup, n.serveSystemBackup)},
 		{"POST /db/system/restore", n.users(mayRestoreSystem), n.audited(securitylog.Restore, n.restoreSystem)},
 		{"GET /diagnostics", n.users(mayDiagnose), n.serveDiagnostics},
 		{"GET /diagnostics/profiles/{name}", n.users(mayDiagnose), diagnostics.ServeProfile},
@@ -102,6 +104,9 @@ func mayAccessDatabase(g *auth.Grants, r *http.Request) error {
 	return g.MayMonitor(r.PathValue("database"))
 }
 
-func mayBackUp(g *auth.Grants, r *http.Request) error { return g.MayBackUp(r.PathValue("database")) }
+// mayBackUp also serves the routes of the system database, which have no wildcard.
+func mayBackUp(g *auth.Grants, r *http.Request) error {
+	return g.MayExport(auth.Copy{Outlet: auth.Backup, Database: cmp.Or(r.PathValue("database"), local.SystemGroup)})
+}
 
 func mayReadTraces(g *auth.Grants, _ *http.Request) error { return g.MayReadTraces() }

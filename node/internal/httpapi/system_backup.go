@@ -18,7 +18,6 @@ import (
 )
 
 var (
-	mayBackUpSystem = allOf("server_management", "show_user", "show_role", "show_privilege", "show_alias")
 	// The actions are listed singly, so that a DENY of any one of them holds.
 	mayRestoreSystem = allOf("server_management", "alter_database", "create_alias", "alter_alias",
 		"create_user", "set_passwords", "set_auth", "set_user_status", "set_user_home_database",

@@ -9,6 +9,7 @@ import (
 	"graticule/internal/headroom"
 	"graticule/internal/room"
 	"graticule/node/internal/peerauth"
+	"graticule/node/internal/seedsource"
 	"graticule/replication"
 	"graticule/replication/consensus"
 )
@@ -43,6 +44,7 @@ var codes = []struct {
 	{"server-outdated", catalog.ErrServerOutdated, ""},
 	{"newer-format", replication.ErrNewer, ""},
 	{"undescribed", commit.ErrUndescribed, ""}, // from level 3
+	{"seed-barred", seedsource.ErrBarred, ""},  // from level 4
 }
 
 // Encode returns the code and the message to send at a format level. The code is "" if there is none.

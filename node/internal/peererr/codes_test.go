@@ -18,6 +18,10 @@ func TestGoldenRefusals(t *testing.T) {
 			golden.Check(t, "undescribed.golden", golden.Bytes{Name: c.code, Data: EncodeRefusal(c.err, replication.Level3)})
 			continue
 		}
+		if c.code == "seed-barred" {
+			golden.Check(t, "seed-barred.golden", golden.Bytes{Name: c.code, Data: EncodeRefusal(c.err, replication.Level4)})
+			continue
+		}
 		for _, level := range []replication.FormatLevel{replication.Level1, replication.Level2} {
 			answer := EncodeRefusal(&remote{c.err, "in other words"}, level)
 			all = append(all, golden.Bytes{Name: fmt.Sprintf("%s-%d", c.code, level), Data: answer})

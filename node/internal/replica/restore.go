@@ -123,6 +123,9 @@ func (n *Set) restore(ctx context.Context, a *archive.Archive, s Seed, keys back
 	if a.Database == "system" {
 		return nil, errors.New("it is an archive of users and roles, which `graticule restore` reads")
 	}
+	if err := s.Admit(a.Database); err != nil {
+		return nil, err
+	}
 	if s.Remote != "" && !strings.EqualFold(s.Remote, a.Database) {
 		return nil, fmt.Errorf("it is the archive of database '%s', not of '%s'", a.Database, s.Remote)
 	}

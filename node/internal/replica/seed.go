@@ -41,6 +41,14 @@ type Seed struct {
 	Remote  string        `json:"remote,omitzero"`  // the database that the archive must be of
 }
 
+// reaches fails if another server might ignore a limit of the seed.
+func (s Seed) reaches(state *catalog.State) error {
+	if len(s.Barred) == 0 {
+		return nil
+	}
+	return state.Require(replication.Level4, "a seed on another server for a user with a DENY")
+}
+
 func (n *Set) seedPath(database string) string { return n.Path("databases", database, "seed") }
 
 // FetchSeed has the first founder that can reach a seed fetch it, and notes it in d. The result is nil unless the seed
@@ -64,8 +72,11 @@ func (n *Set) FetchSeed(ctx context.Context, s *catalog.State, d *catalog.Databa
 	for _, id := range founders {
 		if id == n.ID {
 			result, err = n.stage(ctx, d.ID, seed)
-		} else {
+		} else if err = seed.reaches(s); err == nil {
 			err = n.Peers.CallLong(ctx, id, request, answer)
+		}
+		if errors.Is(err, seedsource.ErrBarred) {
+			return nil, status.New(status.Forbidden, "42NFF", "Failed to create the specified database '%s': %v.", d.Name, err)
 		}
 		if err == nil {
 			d.Seeder = id
@@ -125,7 +136,7 @@ func (n *Set) stage(ctx context.Context, database string, s Seed) (result *archi
 			Limits: s.Limits, ImportDir: n.Config.ImportDir, Blocklist: n.Config.BlockedNets, IdleTimeout: seedsource.IdleTimeout,
 			Host: n.Host,
 		}
-		if result, err = n.readSource(ctx, from, s, dir); err != nil && s.Confined {
+		if result, err = n.readSource(ctx, from, s, dir); err != nil && s.Confined && !errors.Is(err, seedsource.ErrBarred) {
 			n.Log.Warn("a seed cannot be read", "error", err)
 			err = seedsource.ErrConfined
 		}
@@ -156,6 +167,9 @@ func readSeed(ctx context.Context, from seedsource.Opener, uri string, keys back
 	m, err := backup.Read(content, dir)
 	if err == nil && m.Database == local.SystemGroup {
 		return errors.New("it is a backup of users and roles, which `graticule restore` reads")
+	}
+	if err == nil {
+		err = from.Admit(m.Database)
 	}
 	if err != nil {
 		return err

@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"syscall"
 	"time"
 
@@ -32,6 +33,18 @@ var ErrConfined = errors.New("it is not a readable backup in the import folder o
 type Limits struct {
 	Confined bool           `json:"confined,omitempty"` // to the import folder, and by the blocklist
 	Denied   []netip.Prefix `json:"denied,omitempty"`   // by DENY LOAD ON CIDR
+	Barred   []string       `json:"barred,omitempty"`   // databases that the seed must not be of; from format level 4
+}
+
+// ErrBarred refuses a seed whose copy would escape a DENY of the user.
+var ErrBarred = errors.New("the seed is of a database with data that is denied to the user")
+
+// Admit returns ErrBarred if the user may not have a seed of the database.
+func (l Limits) Admit(database string) error {
+	if slices.ContainsFunc(l.Barred, func(name string) bool { return strings.EqualFold(name, database) }) {
+		return ErrBarred
+	}
+	return nil
 }
 
 // Opener opens seeds for one user on one server.

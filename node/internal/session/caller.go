@@ -70,5 +70,5 @@ func (t *transaction) Transactions(ids []string) [][]graph.Value {
 }
 
 func (t *transaction) Terminate(ids []string) ([][]graph.Value, error) {
-	return t.session.m.Activity.Terminate(t.scope.Grants, ids)
+	return t.record.Terminate(t.scope.Grants, ids)
 }

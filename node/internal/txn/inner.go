@@ -8,7 +8,6 @@ import (
 	"graticule/cypher/exec"
 	"graticule/graphstore"
 	"graticule/node/internal/contention"
-	"graticule/node/internal/failure"
 )
 
 // host is a Local as the query engine sees it.
@@ -118,7 +117,7 @@ type inner struct {
 
 func (i *inner) ID() string              { return i.id }
 func (i *inner) Graph() exec.Graph       { return i.outer.guarded(i.store) }
-func (i *inner) Failure(err error) error { return failure.Of(err) }
+func (i *inner) Failure(err error) error { return i.outer.Activity.InnerFailed(err) }
 
 func (i *inner) Commit(ctx context.Context) error {
 	t := i.outer
@@ -129,7 +128,7 @@ func (i *inner) Commit(ctx context.Context) error {
 	}()
 	c, err := t.prepare(i.store, &f)
 	if err != nil {
-		return failure.Of(err)
+		return i.Failure(err)
 	}
 	if c == nil {
 		return nil
@@ -143,7 +142,7 @@ func (i *inner) Commit(ctx context.Context) error {
 		t.inner.retries.Remember(contention.Identity{}, &i.contender)
 	}
 	if err != nil {
-		return failure.Of(err)
+		return i.Failure(err)
 	}
 	return nil
 }

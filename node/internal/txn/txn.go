@@ -125,7 +125,7 @@ func unseen([]graph.Value) error { return nil }
 
 // MayCall refuses a procedure that the user may not execute, and tells the security log of the attempt.
 func (s *Scope) MayCall(p *exec.Procedure) error {
-	err := s.Grants.MayCall(p)
+	err := s.Grants.MayCallOn(p, s.Database.Name)
 	s.Activity.Calls(p.Name, err)
 	return err
 }
