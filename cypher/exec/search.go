@@ -6,6 +6,7 @@ import (
 	"graticule/cypher/ast"
 	"graticule/cypher/fn"
 	"graticule/graph"
+	"graticule/internal/nearest"
 	"graticule/status"
 )
 
@@ -45,31 +46,26 @@ func (c *compiler) search(s *ast.Search) stage {
 		if n := dimensionsOf(indexes[at]); n > 0 && n != len(vector) {
 			return status.New(status.TypeError, "51N65", "Vector index '%s' has a configured dimensionality of %d, but the provided vector has dimension %d.", name, n, len(vector))
 		}
-		ask := int(k)
-		if where != nil { // all, since the condition may refuse the nearest
-			ask = 1 << 30
+		ref := func(id uint64) graph.Value {
+			if indexes[at].Relationship {
+				return graph.RelRef(graph.RelID(id))
+			}
+			return graph.NodeRef(graph.NodeID(id))
 		}
-		hits, err := r.graph.SearchVector(r.ctx, indexes[at].ID, vector, ask)
+		var filter nearest.Filter
+		if where != nil {
+			filter = func(id uint64) (bool, error) {
+				f[slot] = ref(id)
+				passes, err := where(r, f)
+				return passes.IsTrue(), err
+			}
+		}
+		hits, err := nearest.Search(r.ctx, r.graph, indexes[at].ID, vector, int(k), filter)
 		if err != nil {
 			return err
 		}
-		taken := int64(0)
 		for _, h := range hits {
-			if taken >= k {
-				return nil
-			}
-			f[slot] = graph.NodeRef(graph.NodeID(h.ID))
-			if indexes[at].Relationship {
-				f[slot] = graph.RelRef(graph.RelID(h.ID))
-			}
-			if where != nil {
-				if ok, err := where(r, f); err != nil {
-					return err
-				} else if !ok.IsTrue() {
-					continue
-				}
-			}
-			taken++
+			f[slot] = ref(h.ID)
 			if score >= 0 {
 				f[score] = graph.Float(h.Score)
 			}

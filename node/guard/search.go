@@ -146,23 +146,6 @@ func (r *reader) decideAll(x graph.Index, decisions []*decision) (err error) {
 	return err
 }
 
-// SearchVector gives the k nearest entities that are seen, by properties that are seen. It asks for more until it has
-// them, or all.
-func (r *reader) SearchVector(ctx context.Context, idx graph.IndexID, query []float32, k int) ([]graph.Hit, error) {
-	const askMax = 1 << 30
-	x := r.index(idx)
-	for ask := k; ; ask = min(4*ask, askMax) {
-		hits, err := r.below.SearchVector(ctx, idx, query, ask)
-		if err = cmp.Or(err, context.Cause(ctx)); err != nil {
-			return nil, err
-		}
-		exhausted := len(hits) < ask || ask >= askMax
-		if hits, err = r.keepHits(x, hits, k); err != nil || len(hits) >= k || exhausted {
-			return hits, err
-		}
-	}
-}
-
 // keepHits returns the first hits that are seen, at most limit.
 func (r *reader) keepHits(x graph.Index, hits []graph.Hit, limit int) ([]graph.Hit, error) {
 	all, kept := r.indexed(r.decisionsOf(x), x.ID), hits[:0]
