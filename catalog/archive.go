@@ -25,10 +25,10 @@ type Standby struct {
 // IsStandby reports whether the database follows the archive of another.
 func (d *Database) IsStandby() bool { return d.Standby.PullURI != "" }
 
-// Reseal brings Seal in line with the other fields. The log of an archived database is sealed while the database is
-// read-only: that stops the transactions that began earlier too, and shows a standby that it has the last commit.
+// Reseal brings Seal in line with the other fields. The log of a database is sealed while that is read-only: this
+// stops the transactions that began earlier too, and shows a standby that it has the last commit.
 func (d *Database) Reseal() {
-	if want := d.ReadOnly && d.Archive.URI != "" && !d.IsStandby(); want != (d.Seal%2 == 1) {
+	if want := d.ReadOnly && !d.IsStandby(); want != (d.Seal%2 == 1) {
 		d.Seal++
 	}
 }

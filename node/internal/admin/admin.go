@@ -27,6 +27,7 @@ type outcome struct {
 	everywhere bool // the database is a composite
 
 	awaitsArchive bool // of that database; see awaitArchive
+	fences        bool // it makes that database read-only; see enforceReadOnly
 }
 
 // Admin executes a command that changes the catalog.

@@ -198,7 +198,8 @@ func (a *administration) alterWithArchives(cmd *ast.AlterDatabase) (outcome, err
 	if d.Archive, err = a.alterArchive(d, archiver.OwnerOf(a.state, d), options); err != nil {
 		return outcome{}, err
 	}
-	d.Reseal()
+	a.reseal(d)
+	out.fences = cmd.Access == "READ ONLY"
 	out.awaitsArchive = d.Archive.URI != before || cmd.Access == "READ ONLY"
 	return out, nil
 }
@@ -328,7 +329,7 @@ func (a *administration) recreateWithArchives(name string, options *graph.Map) (
 	}
 	if d, err = a.anew(name, others); err == nil {
 		d.Archive = config
-		d.Reseal()
+		a.reseal(d)
 	}
 	return d, err
 }

@@ -154,7 +154,7 @@ func (d *Draft) commit(ctx context.Context, c *commander) error {
 			err = d.propose(ctx, c.n, c.t)
 		}
 		if err == nil {
-			err = d.enforceCapture(ctx, c.n)
+			err = cmp.Or(d.enforceCapture(ctx, c.n), d.enforceReadOnly(ctx, c.n))
 			*d = Draft{}
 			return err
 		}

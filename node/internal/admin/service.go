@@ -53,6 +53,7 @@ type System interface {
 
 // Replicas is the part of replica.Set that this package calls.
 type Replicas interface {
+	AwaitSeal(ctx context.Context, def *catalog.Database) error
 	ChecksumOf(ctx context.Context, server string, database string, want replica.ChecksumRequest) (sum string, err error)
 	EnforceCapture(ctx context.Context, def *catalog.Database) error
 	FetchSeed(ctx context.Context, s *catalog.State, d *catalog.Database, seed replica.Seed) (*archive.Result, error)

@@ -37,6 +37,7 @@ func (n *Set) Register(ops peer.Operations) {
 	ops.Handle("mark-checksum", peerauth.Members, n.opMarkChecksum)
 	ops.Handle("checksum", peerauth.Members, n.opChecksum)
 	ops.Handle("capture", peerauth.Members, n.opCapture)
+	ops.Handle(opAwaitSeal, peerauth.Members, n.serveAwaitSeal)
 
 	// Transactions.
 	ops.Handle("current", peerauth.Members, n.opReadIndex)

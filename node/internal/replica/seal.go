@@ -1,0 +1,100 @@
+package replica
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"graticule/catalog"
+	"graticule/node/internal/local"
+	"graticule/node/internal/peer"
+	"graticule/region"
+	"graticule/replication"
+)
+
+const (
+	opAwaitSeal = "await-seal"
+
+	// sealGrace is how long the other replicas are waited for once one has applied a seal.
+	sealGrace = 2 * time.Second
+)
+
+// ErrCannotConfirm means that the cluster's format level has no way to ask for a seal. Nothing was waited for.
+var ErrCannotConfirm = errors.New("the format level is too low")
+
+// AwaitSeal returns once the log of a database has the seal of def, so that it takes no further commit. One replica
+// proves that. The other live ones get a moment too, so that reads which follow see the last commit on any of them.
+func (n *Set) AwaitSeal(ctx context.Context, def *catalog.Database) error {
+	holders := def.Holders()
+	if state, _ := n.Catalog.State(); state.Level() < replication.Level4 {
+		if def.Seal == 0 || !slices.Contains(holders, n.ID) {
+			return ErrCannotConfirm
+		}
+		holders = []string{n.ID}
+	}
+	ctx, cancel := context.WithTimeout(ctx, leaderPatience)
+	defer cancel()
+	var first sync.Once
+	var all sync.WaitGroup
+	confirmed := false
+	for _, id := range holders {
+		all.Go(func() {
+			if n.sealedAt(ctx, id, def) {
+				first.Do(func() {
+					confirmed = true
+					grace := time.AfterFunc(sealGrace, cancel)
+					context.AfterFunc(ctx, func() { grace.Stop() })
+				})
+			}
+		})
+	}
+	if all.Wait(); !confirmed {
+		return errors.New("no replica has applied it; a quorum of the primaries is needed")
+	}
+	return nil
+}
+
+// sealedAt waits until a server's replica has the seal of def. It gives up when ctx ends or the server is down.
+func (n *Set) sealedAt(ctx context.Context, server string, def *catalog.Database) bool {
+	req := peer.Request{Op: opAwaitSeal, Database: def.ID, Payload: binary.AppendUvarint(nil, def.Seal)}
+	for {
+		var err error
+		switch {
+		case server == n.ID:
+			_, err = n.serveAwaitSeal(ctx, req)
+		case slices.ContainsFunc(n.Members.Topology().Alive(), func(m region.Member) bool { return m.ID == server }):
+			err = n.Peers.Call(ctx, server, req, new(bool))
+		default:
+			return false
+		}
+		if err == nil || !local.Sleep(ctx, pause()) {
+			return err == nil
+		}
+	}
+}
+
+func (n *Set) serveAwaitSeal(ctx context.Context, req peer.Request) (any, error) {
+	seal, size := binary.Uvarint(req.Payload)
+	d := n.Get(req.Database)
+	switch {
+	case size <= 0:
+		return nil, errors.New("the seal cannot be read")
+	case d == nil:
+		return nil, errors.New("the replica is not open")
+	}
+	ctx, cancel := context.WithTimeout(ctx, peer.CallTimeout)
+	defer cancel()
+	defer context.AfterFunc(d.Life, cancel)()
+	for {
+		applied := d.Store.Applied().Index
+		if d.Store.Mode().Seal >= seal {
+			return true, nil
+		}
+		if err := d.Store.WaitApplied(ctx, applied+1); err != nil {
+			return nil, err
+		}
+	}
+}
