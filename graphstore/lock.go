@@ -3,6 +3,7 @@ package graphstore
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -20,6 +21,9 @@ type lock struct {
 	id      uint64 // of what is locked, among those of its kind
 	waiters []*lockWait
 }
+
+// LockKey identifies a lock within one store.
+type LockKey uint64
 
 // Lock tells what a writing transaction has made its own until it ends.
 type Lock struct {
@@ -92,8 +96,13 @@ func (t *lockTable) acquire(ctx context.Context, tx *Tx, kind, id uint64, timeou
 		t.mu.Unlock()
 		return nil
 	}
-	if tx.cfg.NoWait {
+	patience := tx.cfg.Patience
+	if LockKey(key) == tx.cfg.Awaited {
+		patience = 0
+	}
+	if tx.cfg.NoWait || patience > 0 && len(l.waiters) > 0 && time.Since(l.waiters[0].since) >= patience {
 		t.mu.Unlock()
+		tx.refused = LockKey(key)
 		return ErrConflict
 	}
 	for o, n := l.owner, 0; o != nil && n < 10_000; n++ {
@@ -115,19 +124,9 @@ func (t *lockTable) acquire(ctx context.Context, tx *Tx, kind, id uint64, timeou
 	if tx.cfg.Waits != nil {
 		ended = tx.cfg.Waits()
 	}
-	var late <-chan time.Time
-	if timeout > 0 {
-		timer := time.NewTimer(timeout)
-		defer timer.Stop()
-		late = timer.C
-	}
-	var err error
-	select {
-	case <-w.granted:
-	case <-late:
-		err = ErrLockTimeout
-	case <-ctx.Done():
-		err = LockWaitEnded(ctx)
+	err := t.wait(ctx, l, w, timeout, patience)
+	if err == ErrConflict {
+		tx.refused = LockKey(key)
 	}
 	ended(err)
 	t.mu.Lock()
@@ -150,6 +149,42 @@ func (t *lockTable) acquire(ctx context.Context, tx *Tx, kind, id uint64, timeou
 		}
 	}
 	return err
+}
+
+// wait returns nil once w has the lock.
+func (t *lockTable) wait(ctx context.Context, l *lock, w *lockWait, timeout, patience time.Duration) error {
+	var late, review <-chan time.Time
+	if timeout > 0 {
+		timer := time.NewTimer(timeout)
+		defer timer.Stop()
+		late = timer.C
+	}
+	if patience > 0 {
+		ticker := time.NewTicker(patience)
+		defer ticker.Stop()
+		review = ticker.C
+	}
+	for {
+		select {
+		case <-w.granted:
+			return nil
+		case <-late:
+			return ErrLockTimeout
+		case <-ctx.Done():
+			return LockWaitEnded(ctx)
+		case <-review:
+			if !t.imminent(l, w) {
+				return ErrConflict
+			}
+		}
+	}
+}
+
+// imminent reports whether w gets the lock without any client's doing: it has it, or is next behind a commit.
+func (t *lockTable) imminent(l *lock, w *lockWait) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return l.owner == w.tx || l.waiters[0] == w && atomic.LoadUint32(&l.owner.sending) == 1
 }
 
 // pass makes next the owner of all that tx has locked.

@@ -25,6 +25,10 @@ type TxConfig struct {
 	Overtake    bool                       // write without a lock that is taken: its owner may be waiting for this transaction
 	Waits       func() (ended func(error)) // hears of each wait for another writer; may be nil
 	Transaction uint64                     // the caller's number for it, which Locks tells
+	// Patience, unless 0, bounds each wait for a lock whose owner is not committing; ErrConflict follows. It does not
+	// apply to the lock Awaited.
+	Patience time.Duration
+	Awaited  LockKey
 }
 
 // Tx is one transaction. It belongs to one goroutine at a time.
@@ -39,7 +43,9 @@ type Tx struct {
 	locks   []uint64
 	waiting uint64 // lock key it waits for; guarded by the lock table
 	waited  bool
-	current bool // see Current
+	refused LockKey // see Refused
+	sending uint32  // 1 once Prepare has made a commit; atomic
+	current bool    // see Current
 	used    []reads
 	last    lookup
 	lists   *recentLists
@@ -113,6 +119,9 @@ func (tx *Tx) Stale() bool {
 	return tx.waited && tx.store.Applied().Index > tx.base.position.Index
 }
 
+// Refused returns the lock for which the transaction did not wait because of NoWait or Patience, or 0.
+func (tx *Tx) Refused() LockKey { return tx.refused }
+
 // Current tells whether the transaction has to be current after it has waited for
 // another writer: a write then gives ErrConflict if that one has committed.
 func (tx *Tx) Current(must bool) { tx.current = must }
@@ -178,6 +187,7 @@ func (tx *Tx) Prepare() (_ *Commit, err error) {
 		return nil, ErrTooLarge
 	}
 	tx.fp.write(fpGraph)
+	atomic.StoreUint32(&tx.sending, 1)
 	return &Commit{Base: tx.base.position, Reads: tx.fp.reads.sorted(), Writes: tx.fp.writes.sorted(), Changeset: tx.rec.b}, nil
 }
 

@@ -73,7 +73,7 @@ type child struct {
 	cancel  context.CancelFunc
 	results int // of whole statements, that are open
 
-	turn    sync.Mutex
+	turn    chan struct{}          // full while someone has it
 	waiting atomic.Int32           // for the turn
 	holder  atomic.Pointer[stream] // of the turn, if it is a stream
 
@@ -88,20 +88,22 @@ type child struct {
 
 // acquire takes the turn. A stream that holds it while its own buffer is full gives way.
 func (c *child) acquire() {
-	if c.turn.TryLock() {
+	select {
+	case c.turn <- struct{}{}:
 		return
+	default:
 	}
 	c.waiting.Add(1)
 	if s := c.holder.Load(); s != nil {
 		s.wake()
 	}
-	c.turn.Lock()
+	c.turn <- struct{}{}
 	c.waiting.Add(-1)
 }
 
 func (c *child) release() {
 	c.holder.Store(nil)
-	c.turn.Unlock()
+	<-c.turn
 }
 
 // run starts a statement. The caller holds the turn.

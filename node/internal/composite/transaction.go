@@ -59,7 +59,7 @@ func (t *Transaction) child(c *constituent, options Options, writes bool) (*chil
 	ch := t.children[c]
 	if ch == nil {
 		options.Bookmarks, options.Inner = t.ledger.required(c.database.ID), t.inner
-		ch = &child{constituent: c, server: t.server, options: options}
+		ch = &child{constituent: c, server: t.server, options: options, turn: make(chan struct{}, 1)}
 		ch.ctx, ch.cancel = context.WithCancel(t.scope.Context)
 		if t.children == nil {
 			t.children = map[*constituent]*child{}

@@ -94,9 +94,9 @@ func (t *Transaction) RunAndFetch(text string, params *graph.Map, effect Effect,
 	t.results++
 	t.wrote = t.wrote || effect == Writes
 	err := t.send(frameRun, encoding.AppendMap(packstream.AppendString(nil, text), params), effect == CommitsItself)
-	result := &Result{t: t, id: t.results, asked: limit != 0 && t.request.Explicit && effect != CommitsItself}
+	result := &Result{t: t, id: t.results, asked: limit != 0 && effect != CommitsItself}
 	if err == nil && result.asked {
-		err = t.send(frameFetch, result.fetchRequest(limit), false)
+		err = t.send(frameFetch, result.fetchRequest(limit), t.wrote && !t.request.Explicit)
 	}
 	if err == nil && opening {
 		err = t.awaitOpen()

@@ -53,14 +53,15 @@ type link struct {
 	done    chan struct{}
 	closing sync.Once
 
-	writing   sync.Mutex
+	writing   chan struct{} // full during a write, which may wait for the peer
 	heartbeat *time.Timer
 }
 
 func newLink(conn net.Conn) *link {
 	l := &link{conn: conn, opened: time.Now(), frames: make(chan frame, window+4), done: make(chan struct{})}
-	l.writing.Lock() // orders the assignment before the timer's first run
-	defer l.writing.Unlock()
+	l.writing = make(chan struct{}, 1)
+	l.writing <- struct{}{} // orders the assignment before the timer's first run
+	defer func() { <-l.writing }()
 	l.heartbeat = time.AfterFunc(heartbeatInterval, func() {
 		if l.send(frameHeartbeat, nil) == nil {
 			l.heartbeat.Reset(heartbeatInterval)
@@ -83,8 +84,8 @@ func appendFrame(dst []byte, kind byte, payload []byte) []byte {
 
 func (l *link) send(kind byte, payload []byte) error {
 	b := appendFrame(make([]byte, 0, headerSize+len(payload)), kind, payload)
-	l.writing.Lock()
-	defer l.writing.Unlock()
+	l.writing <- struct{}{}
+	defer func() { <-l.writing }()
 	_, err := l.conn.Write(b)
 	return err
 }

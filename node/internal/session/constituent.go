@@ -44,9 +44,7 @@ func (c constituents) Begin(ctx context.Context, db *catalog.Database, o composi
 	}
 	t := s.newTransaction(ctx, cfg, o.Mode)
 	if o.Mode != txn.AutoCommit {
-		if err := t.begin(); err != nil {
-			t.fail(err)
-			t.close()
+		if err := t.open(); err != nil {
 			return nil, err
 		}
 	}
@@ -108,11 +106,13 @@ func (c *child) Rollback() {
 	if c.last != nil {
 		_ = c.last.Close(c.t.scope.Context)
 	}
-	c.t.close()
+	_ = c.t.Rollback(c.t.scope.Context)
 }
 
 // snapshot returns the bookmark of what a transaction on a constituent has read, or "".
 func (t *transaction) snapshot() string {
+	t.custody.take()
+	defer t.custody.give()
 	switch {
 	case t.session.part == "" || t.scope.Mode == txn.AutoCommit:
 	case t.remote != nil:

@@ -15,6 +15,9 @@ import (
 // catalogWait is how long an executor waits for the gateway's catalog before it lets another server take over.
 const catalogWait = 5 * time.Second
 
+// routedPrefix marks the connection id of a transaction that runs for another server.
+const routedPrefix = "routed-"
+
 // ServeRouted runs a transaction for the client of another server.
 func (m *Manager) ServeRouted(ctx context.Context, _ []byte, c transport.Conn) {
 	if err := m.Routed.Serve(ctx, c.Peer(), c, proxy.Backend{Accept: m.accept, Reserve: m.Memory.Room}); err != nil {
@@ -44,7 +47,7 @@ func (m *Manager) accept(ctx context.Context, req *proxy.Request) (proxy.Accepte
 		m: m, pinned: req.Secondary, strict: req.Strict, part: composite.Reads(req.Constituent),
 		principal: auth.Principal{Name: req.User, ID: req.UserID, Provider: auth.ProviderNative},
 		client: activity.Client{Origin: activity.Routed, Parent: req.Span, ConnInfo: bolt.ConnInfo{
-			ID: "routed-" + req.Connection, Client: req.Client, Server: req.Gateway,
+			ID: routedPrefix + req.Connection, Client: req.Client, Server: req.Gateway,
 			RoutingContext: map[string]string{"region": req.Region},
 		}},
 	}

@@ -2,9 +2,7 @@ package session
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"slices"
 
 	"graticule/bolt"
@@ -15,16 +13,14 @@ import (
 	"graticule/node/internal/auth"
 	"graticule/node/internal/contention"
 	"graticule/node/internal/failure"
-	"graticule/node/internal/gds"
-	"graticule/node/internal/observe"
 	"graticule/node/internal/peer"
 	"graticule/node/internal/txn"
 	"graticule/replication"
 	"graticule/status"
-	"graticule/transport"
 )
 
-// Forwarded is the leader's reply to the RPC "run", which carries one contended auto-commit update.
+// Forwarded is the leader's reply to the RPC "run", by which servers up to 0.3.0 send a contended auto-commit
+// update. This server only answers it.
 type Forwarded struct {
 	Failure  *status.Error        `json:"failure,omitempty"`
 	Conflict bool                 `json:"conflict,omitempty"` // nothing was done; it may be tried again
@@ -33,91 +29,6 @@ type Forwarded struct {
 	Columns  []string             `json:"columns"`
 	Rows     []byte               `json:"rows"` // PackStream: a list of lists
 	Counters []byte               `json:"counters,omitempty"`
-}
-
-// Forward implements txn.Client.
-func (t *transaction) Forward(s txn.Statement) (txn.ForwardReply, error) {
-	// A profile describes the server that was asked, and projected graphs are here.
-	if t.pinned || s.Profiled() || gds.NeedsOf(s.Calls(), nil).Any() {
-		return txn.ForwardReply{}, txn.ErrNotForwarded
-	}
-	fields := []graph.Value{
-		graph.String(s.Text), graph.MapOf(s.Params), graph.String(t.record.MetadataText(txn.IdempotencyKey)),
-		graph.String(t.Grants().Account()),
-	}
-	if t.replica.Store.Capture().On() {
-		fields = append(fields, graph.Bytes(t.scope.Describe()))
-	}
-	if p := t.Principal(); p.External != nil && t.Grants().Account() == p.Account() { // not impersonating
-		if !t.session.routable() {
-			return txn.ForwardReply{}, txn.ErrNotForwarded
-		}
-		fields = append(fields, graph.String(string(p.Encode())))
-	}
-	f, err := t.askLeader(graph.List(fields))
-	if err != nil {
-		return txn.ForwardReply{}, err
-	}
-	reply, err := f.decode()
-	if err != nil {
-		return reply, fmt.Errorf("the statement is committed, but its rows cannot be read: %w", err)
-	}
-	reply.Summary.Database, reply.Summary.Notifications = t.Database(), s.Notifications()
-	return reply, t.replica.AwaitOwn(t.scope.Context, f.Position.Index)
-}
-
-func (t *transaction) askLeader(statement graph.Value) (f Forwarded, err error) {
-	m := t.session.m
-	leader := m.Replicas.LeaderOf(t.scope.Context, t.replica.Placement())
-	member, ok := m.Members.Topology().Member(leader)
-	if !ok || leader == m.ID {
-		return f, txn.ErrNotForwarded
-	}
-	ctx, span := m.Traces.Start(t.scope.Context, "tx.forward")
-	request, err := json.Marshal(peer.Request{
-		Op: "run", Database: t.scope.Database.ID, Payload: peer.Encoding.Append(nil, statement), Span: observe.SpanIDs(ctx),
-	})
-	if err != nil {
-		span.End(err)
-		return f, fmt.Errorf("encode statement: %w", err)
-	}
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	defer t.replica.WhileLeads(leader, cancel)()
-	answer, err := m.Peers.Ask(ctx, member.Cluster, leader, transport.Admin, nil, request)
-	span.End(err)
-	var reply peer.Reply
-	if err == nil {
-		err = json.Unmarshal(answer, &reply)
-	}
-	if err == nil && reply.Error == "" {
-		err = json.Unmarshal(reply.Value, &f)
-	}
-	switch {
-	case errors.Is(err, failure.ErrNotAsked):
-		return f, txn.ErrNotForwarded
-	case err != nil: // it may have run
-		return f, errors.Join(commit.ErrOutcomeUnknown, err)
-	case reply.Error != "", f.Conflict:
-		return f, txn.ErrNotForwarded
-	case f.Failure != nil:
-		return f, f.Failure
-	}
-	return f, nil
-}
-
-func (f *Forwarded) decode() (txn.ForwardReply, error) {
-	reply := txn.ForwardReply{Position: f.Position}
-	rows := packstream.Decoder{B: f.Rows, UTC: true, Servers: true}
-	for _, row := range rows.Value().AsList() {
-		reply.Rows = append(reply.Rows, row.AsList())
-	}
-	reply.Summary = bolt.Summary{Type: f.Type, HasRows: len(reply.Rows) > 0}
-	counters := packstream.Decoder{B: f.Counters, UTC: true}
-	if len(f.Counters) > 0 {
-		reply.Summary.Counters = counters.Map()
-	}
-	return reply, errors.Join(rows.Err, counters.Err)
 }
 
 // RunFor answers the RPC "run" on the leader.

@@ -3,6 +3,7 @@ package session
 import (
 	"cmp"
 	"context"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -122,6 +123,21 @@ func (m *Manager) replicasOf(def *catalog.Database) []routing.Server {
 
 // connect makes another server the transaction's remote participant.
 func (t *transaction) connect(server string, lastResort bool) error {
+	executor, err := t.dial(server, lastResort)
+	if err != nil {
+		return err
+	}
+	m, req := t.session.m, t.proxyRequest(t.scope.Context)
+	member, _ := m.Members.Topology().Member(server)
+	// A client that used the constituent itself would be sent to its leader, if its own region has no replica.
+	req.Strict = req.Strict || t.session.part == composite.AtStart && member.Region != m.Config.Region
+	t.remote = txn.NewRemote(&t.scope, executor, req)
+	t.record.RouteTo(executor.Name)
+	return nil
+}
+
+// dial opens the stream of one transaction to another server.
+func (t *transaction) dial(server string, lastResort bool) (proxy.Executor, error) {
 	m := t.session.m
 	topology := m.Members.Topology()
 	member, _ := topology.Member(server)
@@ -141,18 +157,12 @@ func (t *transaction) connect(server string, lastResort bool) error {
 		if t.scope.Context.Err() == nil {
 			m.gateway.suspect(server)
 		}
-		return proxy.Unreachable(name, err)
+		return proxy.Executor{}, proxy.Unreachable(name, err)
 	}
-	executor := proxy.Executor{Conn: conn, Name: name, Reserve: m.Memory.Room, Lost: func() { m.gateway.suspect(server) }}
-	req := t.proxyRequest()
-	// A client that used the constituent itself would be sent to its leader, if its own region has no replica.
-	req.Strict = req.Strict || t.session.part == composite.AtStart && member.Region != m.Config.Region
-	t.remote = txn.NewRemote(&t.scope, executor, req)
-	t.record.RouteTo(name)
-	return nil
+	return proxy.Executor{Conn: conn, Name: name, Reserve: m.Memory.Room, Lost: func() { m.gateway.suspect(server) }}, nil
 }
 
-func (t *transaction) proxyRequest() proxy.Request {
+func (t *transaction) proxyRequest(ctx context.Context) proxy.Request {
 	s, cfg := t.session, &t.config
 	req := proxy.Request{
 		Database: t.scope.Database.ID, CatalogIndex: s.m.Catalog.Applied().Index,
@@ -161,8 +171,8 @@ func (t *transaction) proxyRequest() proxy.Request {
 		Implicit:  t.scope.Mode == txn.Implicit && s.m.FormatLevel() >= replication.Level3,
 		Strict:    t.pinned || s.client.RoutingContext["region"] == "",
 		Bookmarks: cfg.Bookmarks, Metadata: proxy.Map{Values: t.record.Metadata()},
-		Connection: s.client.ID, Client: s.client.Client, Gateway: s.client.Server, Region: s.region(),
-		Span: observe.SpanIDs(t.scope.Context), Constituent: string(s.part),
+		Connection: strings.TrimPrefix(s.client.ID, routedPrefix), Client: s.client.Client, Gateway: s.client.Server, Region: s.region(),
+		Span: observe.SpanIDs(ctx), Constituent: string(s.part),
 	}
 	if s.principal.External != nil {
 		req.Principal = s.principal.Encode()

@@ -79,8 +79,8 @@ func (p *participants) rollback(cause error) {
 		p.remote.Rollback(cause)
 	}
 	if p.local != nil {
+		p.hosted.open.Add(-1) // first, since the rollback waits for triggers
 		p.local.Rollback(cause)
-		p.hosted.open.Add(-1)
 	}
 }
 

@@ -3,6 +3,7 @@ package session
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"graticule/bolt"
 	"graticule/graph"
@@ -18,6 +19,8 @@ func (t *transaction) Run(ctx context.Context, text string, params *graph.Map) (
 }
 
 func (t *transaction) run(ctx context.Context, s txn.Statement) (bolt.Result, error) {
+	t.custody.take()
+	defer t.custody.give()
 	r := &result{tx: t, statement: s}
 	r.record.Start(&t.record, s.Text, s.Params)
 	err := r.start()
@@ -28,6 +31,7 @@ func (t *transaction) run(ctx context.Context, s txn.Statement) (bolt.Result, er
 	if err != nil {
 		return nil, r.finish(ctx, err)
 	}
+	t.results = append(t.results, r)
 	return r, nil
 }
 
@@ -41,6 +45,7 @@ type result struct {
 	buffered     txn.Buffered // rows, if they are
 	fetched      bool         // a Fetch has succeeded
 	finished     bool
+	expired      error // see transaction.expire
 	memoryReruns int
 	bookmark     string // of an auto-commit statement
 }
@@ -118,6 +123,8 @@ func (t *transaction) prepare(s *txn.Statement) (err error) {
 
 // Fetch implements bolt.Result.
 func (r *result) Fetch(ctx context.Context, limit int64, emit func([]graph.Value) error) (bool, error) {
+	r.tx.custody.take()
+	defer r.tx.custody.give()
 	if err := r.commitBefore(ctx, limit); err != nil {
 		return false, err
 	}
@@ -155,6 +162,8 @@ func (r *result) step(advance func() error) error {
 
 // Discard implements bolt.Result.
 func (r *result) Discard(ctx context.Context) error {
+	r.tx.custody.take()
+	defer r.tx.custody.give()
 	if err := r.commitBefore(ctx, -1); err != nil {
 		return err
 	}
@@ -167,7 +176,7 @@ func (r *result) Discard(ctx context.Context) error {
 // commitBefore finishes an auto-commit update whose client is about to take the last row.
 func (r *result) commitBefore(ctx context.Context, limit int64) error {
 	if r.buffered == nil || r.finished {
-		return nil
+		return r.expired
 	}
 	last, err := true, r.tx.usable()
 	if err == nil {
@@ -205,6 +214,7 @@ func (r *result) end(err error) {
 	r.finished = true
 	r.ticket.Release(err == nil)
 	t, rows := r.tx, int64(0)
+	t.results = slices.DeleteFunc(t.results, func(other *result) bool { return other == r })
 	if r.rows != nil {
 		rows = r.rows.Rows()
 	}
@@ -219,6 +229,8 @@ func (r *result) end(err error) {
 
 // Close implements bolt.Result.
 func (r *result) Close(context.Context) error {
+	r.tx.custody.take()
+	defer r.tx.custody.give()
 	r.rows.Close()
 	r.end(nil)
 	return nil

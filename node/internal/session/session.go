@@ -49,9 +49,7 @@ func (s *session) Begin(ctx context.Context, cfg bolt.TxConfig) (bolt.Transactio
 		mode = txn.Implicit
 	}
 	t := s.newTransaction(ctx, cfg, mode)
-	if err := t.begin(); err != nil {
-		t.fail(err)
-		t.close()
+	if err := t.open(); err != nil {
 		return nil, err
 	}
 	return t, nil

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"sync/atomic"
 	"time"
@@ -24,8 +25,15 @@ type transaction struct {
 	scope   txn.Scope
 	record  activity.Transaction
 
-	cancel context.CancelCauseFunc // of scope.Context; nil while Starting
-	timer  *time.Timer             // of the timeout; nil without one
+	cancel  context.CancelCauseFunc // of scope.Context; nil while Starting
+	unwatch func() bool             // stops the watch on scope.Context; may be nil
+	timer   *time.Timer             // of the timeout; nil without one
+
+	custody   custody
+	results   []*result  // that have started and not ended
+	oneResult [1]*result // backs results in the usual case
+	expired   error      // why it was freed between two calls of its client
+	freed     bool
 
 	participants
 	onComposite bool              // its database is a composite one
@@ -40,6 +48,7 @@ type transaction struct {
 
 func (s *session) newTransaction(ctx context.Context, cfg bolt.TxConfig, mode txn.Mode) *transaction {
 	t := &transaction{session: s, config: cfg}
+	t.results = t.oneResult[:0]
 	settings, likely := s.m.Dynamic(), s.likelyDatabase(cfg.Database)
 	request := activity.Request{
 		Client: &s.client, Login: s.principal.Name, Database: cfg.Database, Explicit: mode != txn.AutoCommit,
@@ -87,7 +96,10 @@ func (t *transaction) begin() (err error) {
 	m.pruneBookmarks(t.bookmarks)
 	scope.Context, t.cancel = context.WithCancelCause(scope.Context)
 	t.startTimer()
-	t.record.List(scope.Context, t.cancel, scope.Grants.Account())
+	t.record.List(scope.Context, t.abort, scope.Grants.Account())
+	if t.session.client.Origin == activity.Routed { // the gateway ends the context
+		t.unwatch = context.AfterFunc(scope.Context, t.expire)
+	}
 	t.state.To(txn.Open)
 	return nil
 }
@@ -105,14 +117,14 @@ func (t *transaction) startTimer() {
 		timeout, cause = t.session.m.Dynamic().TransactionTimeout, errServerTimeout
 	}
 	if timeout > 0 {
-		t.timer = time.AfterFunc(timeout, func() { t.cancel(cause) })
+		t.timer = time.AfterFunc(timeout, func() { t.abort(cause) })
 	}
 }
 
 // usable says why nothing more can be done in the transaction, if so. A short statement would not notice by itself.
 // A replica that has moved away still reaches the leader.
 func (t *transaction) usable() error {
-	if err := t.state.Err(); err != nil {
+	if err := cmp.Or(t.expired, t.state.Err()); err != nil {
 		return err
 	}
 	if err := context.Cause(t.scope.Context); err != nil {
@@ -136,6 +148,8 @@ func (t *transaction) Database() string { return t.scope.Database.Name }
 
 // Commit implements bolt.Transaction.
 func (t *transaction) Commit(ctx context.Context) (string, error) {
+	t.custody.take()
+	defer t.custody.give()
 	defer t.close()
 	err := t.usable()
 	if err == nil {
@@ -164,6 +178,8 @@ func (t *transaction) commit(ctx context.Context) error {
 
 // Rollback implements bolt.Transaction.
 func (t *transaction) Rollback(context.Context) error {
+	t.custody.take()
+	defer t.custody.give()
 	t.close()
 	return nil
 }
@@ -192,13 +208,37 @@ func (t *transaction) close() {
 
 // release runs once, when the transaction reaches a final state.
 func (t *transaction) release(outcome error) {
-	t.rollback(outcome)
-	if t.timer != nil {
-		t.timer.Stop()
-	}
-	t.scope.Memory.Close()
+	t.free(outcome)
 	t.record.End(outcome)
 	if t.cancel != nil {
 		t.cancel(nil)
 	}
+}
+
+// free gives back the locks, snapshots, memory and streams. It may be called more than once.
+func (t *transaction) free(outcome error) {
+	if t.freed {
+		return
+	}
+	t.freed = true
+	t.rollback(outcome)
+	if t.timer != nil {
+		t.timer.Stop()
+	}
+	if t.unwatch != nil {
+		t.unwatch()
+	}
+	t.scope.Memory.Close()
+}
+
+// open begins a transaction that its client ends.
+func (t *transaction) open() error {
+	t.custody.take()
+	defer t.custody.give()
+	err := t.begin()
+	if err != nil {
+		t.fail(err)
+		t.close()
+	}
+	return err
 }

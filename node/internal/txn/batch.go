@@ -3,10 +3,11 @@ package txn
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
-	"sync"
 
 	"graticule/bolt"
+	"graticule/commit"
 	"graticule/graph"
 	"graticule/graphstore"
 	"graticule/node/internal/contention"
@@ -24,12 +25,16 @@ func commitBatch(batch []*job) error {
 	if first.contender.Starving() {
 		first.reserve(ctx)
 	}
+	first.batch = batch
+	defer func() { first.batch = nil }()
 	if err := first.snapshot(ctx, false); err != nil {
 		return err
 	}
 	for reruns := 0; ; reruns++ {
 		err := runBatch(batch)
-		if cause := contention.CauseOf(err); cause.Retryable() {
+		if cause := contention.CauseOf(err); cause == contention.Conflict && first.store.Refused() != 0 {
+			err = errBlocked
+		} else if cause.Retryable() {
 			attempt := first.footprint()
 			attempt.Statements = len(batch)
 			s := contention.Situation{
@@ -61,7 +66,8 @@ func runBatch(batch []*job) error {
 		j.abandon()
 	}
 	for _, j := range batch {
-		if err := j.rerun(); err != nil {
+		err := j.rerun()
+		if j.noteRefusal(); err != nil {
 			return err
 		}
 	}
@@ -70,6 +76,7 @@ func runBatch(batch []*job) error {
 	}
 	ctx, linked := traceBatch(batch)
 	err := first.commitAttempt(ctx)
+	batch[0].noteRefusal() // a trigger may have met a lock
 	for _, span := range linked {
 		span.End(err)
 	}
@@ -105,42 +112,31 @@ var ErrNotForwarded = errors.New("the leader did not take the statement")
 // ForwardReply is the outcome of an update that the leader has run, and that this server's replica has applied.
 type ForwardReply struct {
 	Position replication.Position
-	Rows     [][]graph.Value
 	Summary  bolt.Summary
 }
 
-// forward has the leader run the statements, and returns those that it did not take.
-func forward(batch []*job) []*job {
-	if batch[0].tx.db.Replica.LeadsHere() {
-		return batch
-	}
-	var wg sync.WaitGroup
-	errs := make([]error, len(batch))
-	for i, j := range batch {
-		wg.Go(func() { errs[i] = j.forward() })
-	}
-	wg.Wait()
-	var left []*job
-	for i, j := range batch {
-		if errors.Is(errs[i], ErrNotForwarded) {
-			left = append(left, j)
-		} else {
-			j.finish(errs[i])
-		}
-	}
-	return left
-}
-
-func (u *update) forward() error {
-	if u.tx.hasTriggers() { // the leader would know neither the metadata nor that it runs a trigger
+// forward has the leader run the update. It is called on the client's goroutine.
+func (u *update) forward() (err error) {
+	t := u.tx
+	if t.hasTriggers() { // they run where the client's transaction does
 		return ErrNotForwarded
 	}
 	u.abandon()
-	reply, err := u.tx.Client.Forward(u.statement)
-	if err != nil {
+	var reply ForwardReply
+	var kept error
+	u.rows, err = bufferRows(t.Scope, func(_ int64, keep func([]graph.Value) error) (_ bool, err error) {
+		reply, err = t.Client.Forward(u.statement, func(row []graph.Value) error {
+			kept = keep(row)
+			return kept
+		})
+		return false, err
+	})
+	switch {
+	case kept != nil: // rows follow the commit, so the client must not run the statement again
+		return fmt.Errorf("%w: keep the rows of the leader: %v", commit.ErrOutcomeUnknown, kept)
+	case err != nil:
 		return err
 	}
-	u.rows, u.summary = &rowBuffer{rows: reply.Rows, total: int64(len(reply.Rows))}, reply.Summary
-	u.tx.store, u.tx.outcome.position = nil, reply.Position
+	u.summary, t.store, t.outcome.position = reply.Summary, nil, reply.Position
 	return nil
 }

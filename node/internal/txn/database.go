@@ -49,7 +49,7 @@ type Database struct {
 
 	Triggers *trigger.Runner // may be nil
 
-	queue          queue
+	queues         queues
 	retries        contention.Retries        // explicit transactions that their drivers will retry
 	currentAt      atomic.Pointer[time.Time] // the store has all that was committed before then
 	optimismFailed atomic.Pointer[time.Time] // see pessimisticFor

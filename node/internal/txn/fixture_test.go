@@ -29,7 +29,7 @@ type fixture struct {
 
 	refuse  func() error // decides on each commit before it is validated; may be nil
 	catchUp func() error // plays the wait for the leader's read index; may be nil
-	forward func(Statement) (ForwardReply, error)
+	forward func(emit func([]graph.Value) error) (ForwardReply, error)
 
 	mu                    sync.Mutex
 	window                *graphstore.Window
@@ -105,16 +105,19 @@ func (f *fixture) Current(context.Context) error {
 	return nil
 }
 
-func (f *fixture) Renew(context.Context, uint64)             {}
-func (f *fixture) Release(context.Context, uint64)           {}
-func (f *fixture) LeaderReservations() contention.Leader     { return f }
-func (f *fixture) LeadsHere() bool                           { return f.forward == nil }
-func (f *fixture) Bookmark(p replication.Position) string    { return fmt.Sprint(p.Index) }
-func (f *fixture) FormatLevel() replication.FormatLevel      { return replication.Level2 }
-func (f *fixture) CountWrite(string)                         {}
-func (f *fixture) Environment() cypher.Env                   { return cypher.Env{} }
-func (f *fixture) Region() string                            { return "" }
-func (f *fixture) Forward(s Statement) (ForwardReply, error) { return f.forward(s) }
+func (f *fixture) Renew(context.Context, uint64)          {}
+func (f *fixture) Release(context.Context, uint64)        {}
+func (f *fixture) LeaderReservations() contention.Leader  { return f }
+func (f *fixture) LeadsHere() bool                        { return f.forward == nil }
+func (f *fixture) Bookmark(p replication.Position) string { return fmt.Sprint(p.Index) }
+func (f *fixture) FormatLevel() replication.FormatLevel   { return replication.Level2 }
+func (f *fixture) CountWrite(string)                      {}
+func (f *fixture) Environment() cypher.Env                { return cypher.Env{} }
+func (f *fixture) Region() string                         { return "" }
+
+func (f *fixture) Forward(_ Statement, emit func([]graph.Value) error) (ForwardReply, error) {
+	return f.forward(emit)
+}
 
 func (f *fixture) begin(mode Mode) *Local {
 	record := &activity.Transaction{}

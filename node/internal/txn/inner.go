@@ -97,7 +97,10 @@ func (h *host) Begin(ctx context.Context) (exec.InnerTransaction, error) {
 	i.began = time.Now()
 	i.store, err = t.db.Store.Begin(ctx, graphstore.TxConfig{
 		Write: true, IDs: t.db.IDs, LockTimeout: t.LockTimeout, Overtake: i.contender.Reserved(),
-		Transaction: t.Activity.Number(),
+		Transaction: t.Activity.Number(), Waits: func() func(error) {
+			t.pause()
+			return func(error) {}
+		},
 	})
 	if err != nil {
 		i.contender.Release()

@@ -27,7 +27,8 @@ type Local struct {
 	attempt  time.Time      // when a writable snapshot was taken
 	overtake bool           // it began with a reservation, and waits for no lock
 	read     leaderRead
-	batched  bool // it has the updates of other transactions too
+	batched  bool   // it has the updates of other transactions too
+	batch    []*job // while it lends its snapshot to a queue
 
 	// What outlasts an attempt.
 	history   history
@@ -35,11 +36,12 @@ type Local struct {
 	identity  contention.Identity // by which the driver's retry is recognised
 	inner     innerState
 
-	locking   bool       // a statement may have taken locks
-	version   int        // of the language of the last statement
-	streams   []*stream  // that are open
-	oneStream [1]*stream // backs streams in the usual case
-	update    *update    // the statement of an auto-commit transaction, if it is buffered
+	scheduler exec.Scheduler // of the last statement
+	locking   bool           // a statement may have taken locks
+	version   int            // of the language of the last statement
+	streams   []*stream      // that are open
+	oneStream [1]*stream     // backs streams in the usual case
+	update    *update        // the statement of an auto-commit transaction, if it is buffered
 	outcome   outcome
 	firing    firing
 }
@@ -56,7 +58,7 @@ func NewLocal(scope *Scope, db *Database) *Local {
 
 // Run implements Transaction.
 func (t *Local) Run(s Statement) (Result, error) {
-	t.version = s.Version()
+	t.version, t.scheduler = s.Version(), s.Scheduler
 	if t.writable {
 		t.recallConflicts(s)
 	}
@@ -140,13 +142,32 @@ func (t *Local) beginAttempt(noWait bool) graphstore.TxConfig {
 		Write: t.writable, IDs: &t.history.ids, LockTimeout: t.LockTimeout, NoWait: noWait, Overtake: t.overtake,
 		Transaction: t.Activity.Number(),
 	}
-	if t.Activity.Observed() {
-		cfg.Waits = func() func(error) {
-			_, wait := t.Activity.Wait(observe.ForLock)
-			return wait.End
-		}
+	if t.batch != nil && !t.update.queue.private {
+		cfg.Patience, cfg.Awaited = lockPatience, t.update.queue.awaited
+	}
+	if t.writable && !noWait {
+		cfg.Waits = t.awaitsLock
 	}
 	return cfg
+}
+
+// awaitsLock gives up the processor slots of the statements that wait for a lock, and records the wait.
+func (t *Local) awaitsLock() (ended func(error)) {
+	t.pause()
+	for _, j := range t.batch {
+		j.tx.pause()
+	}
+	if !t.Activity.Observed() {
+		return func(error) {}
+	}
+	_, wait := t.Activity.Wait(observe.ForLock)
+	return wait.End
+}
+
+func (t *Local) pause() {
+	if ticket, ok := t.scheduler.(interface{ Pause() }); ok {
+		ticket.Pause()
+	}
 }
 
 func (t *Local) dropSnapshot() {

@@ -109,11 +109,11 @@ func TestAFollowerThatKeepsLosingForwards(t *testing.T) {
 	f := newFixture(t, counter)
 	f.refuseFirst(100, graphstore.ErrConflict)
 	asked := 0
-	f.forward = func(Statement) (ForwardReply, error) {
+	f.forward = func(emit func([]graph.Value) error) (ForwardReply, error) {
 		if asked++; asked == 1 {
 			return ForwardReply{}, ErrNotForwarded
 		}
-		return ForwardReply{Position: replication.Position{Index: 77}, Rows: [][]graph.Value{{graph.Int(5)}}}, nil
+		return ForwardReply{Position: replication.Position{Index: 77}}, emit([]graph.Value{graph.Int(5)})
 	}
 	tx := f.begin(AutoCommit)
 	if rows := f.run(tx, increment); rows != "[5]" || tx.Bookmark() != "77" || f.commits != 4 {

@@ -2,7 +2,9 @@ package txn
 
 import (
 	"context"
+	"errors"
 	"sync"
+	"time"
 
 	"graticule/cypher"
 	"graticule/graphstore"
@@ -22,6 +24,9 @@ type queue struct {
 	waiting []*job
 	busy    bool
 
+	awaited graphstore.LockKey // of a lane
+	private bool               // it serves one update, and so may wait for any lock
+
 	commit func(batch []*job) error // nil: commitBatch
 }
 
@@ -37,8 +42,28 @@ type job struct {
 	withdrawn bool // the transaction ended while it waited
 }
 
-// run returns when the update has committed or failed. One that is terminated does not wait for those ahead of it.
+// run returns when the update has committed or failed, or with errBlocked.
 func (q *queue) run(u *update) error {
+	for {
+		if err := q.await(u); err != errForward {
+			return err
+		}
+		if err := u.forward(); !errors.Is(err, ErrNotForwarded) {
+			return err
+		}
+		u.tx.awaitNewer(u.tx.Context, graphstore.ErrConflict)
+	}
+}
+
+// await gives an update its turn. One that is terminated does not wait for those ahead of it.
+func (q *queue) await(u *update) error {
+	var late <-chan time.Time
+	if timeout := u.tx.LockTimeout; timeout > 0 && q.awaited != 0 {
+		timer := time.NewTimer(timeout)
+		defer timer.Stop()
+		late = timer.C
+	}
+	u.queue = q
 	j := &job{update: u, done: make(chan struct{})}
 	_, j.wait = u.tx.Activity.Wait(observe.ForTurn)
 	q.mu.Lock()
@@ -48,10 +73,13 @@ func (q *queue) run(u *update) error {
 		go q.work()
 	}
 	q.mu.Unlock()
+	cause := graphstore.ErrLockTimeout
 	select {
 	case <-j.done:
 		return j.err
+	case <-late:
 	case <-u.tx.Context.Done():
+		cause = graphstore.LockWaitEnded(u.tx.Context)
 	}
 	q.mu.Lock()
 	withdrawn := !j.claimed
@@ -59,7 +87,7 @@ func (q *queue) run(u *update) error {
 	q.mu.Unlock()
 	if withdrawn {
 		j.wait.End(nil)
-		return graphstore.LockWaitEnded(u.tx.Context)
+		return cause
 	}
 	<-j.done
 	return j.err
@@ -133,11 +161,19 @@ func (q *queue) process(batch []*job) {
 	if commit == nil {
 		commit = commitBatch
 	}
-	for attempts := 1; len(batch) > 0; attempts++ {
+	for len(batch) > 0 {
 		first := batch[0].tx
 		err := commit(batch)
+		if err == errBlocked {
+			first.contender.Release()
+			batch = ejectBlocked(batch)
+			continue
+		}
+		for _, j := range batch {
+			j.attempts++
+		}
 		s := contention.Situation{
-			Work: contention.Batch, Cause: contention.CauseOf(err), Attempts: attempts,
+			Work: contention.Batch, Cause: contention.CauseOf(err), Attempts: batch[0].attempts,
 			Shared: len(batch) > 1, Bulk: first.contender.Bulk(),
 		}
 		s.LeaderOnly = s.Bulk && first.db.Replica.FormatLevel() < replication.Level2
@@ -153,17 +189,28 @@ func (q *queue) process(batch []*job) {
 			return
 		case action == contention.Split:
 			for _, j := range q.unclaim(dropEnded(batch)) {
-				q.process(q.claim([]*job{j}))
+				q.processAlone(j)
 			}
 			return
-		case action == contention.Forward:
-			batch = forward(batch)
+		case action == contention.Forward && !first.db.Replica.LeadsHere() && !first.hasTriggers():
+			for _, j := range batch { // the leader may wait for a lock, so each client asks by itself
+				j.finish(errForward)
+			}
+			return
 		}
 		if batch = dropEnded(batch); len(batch) > 0 {
 			ctx, release := untilOneEnds(batch)
 			batch[0].tx.awaitNewer(ctx, err)
 			release()
 		}
+	}
+}
+
+// processAlone runs one job of a batch that was split, unless it has been withdrawn meanwhile.
+func (q *queue) processAlone(j *job) {
+	if batch := q.claim([]*job{j}); batch != nil {
+		j.attempts = 0
+		q.process(batch)
 	}
 }
 

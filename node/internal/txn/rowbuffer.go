@@ -4,7 +4,6 @@ import (
 	"errors"
 	"slices"
 
-	"graticule/cypher"
 	"graticule/cypher/exec"
 	"graticule/graph"
 	"graticule/internal/spill"
@@ -28,11 +27,11 @@ type rowBuffer struct {
 	fetched int64 // from file
 }
 
-// bufferRows runs a cursor to its end. After an error the buffer is empty.
-func bufferRows(scope *Scope, cursor *cypher.Cursor) (*rowBuffer, error) {
+// bufferRows runs a statement to its end. After an error the buffer is empty.
+func bufferRows(scope *Scope, fetch func(limit int64, emit func([]graph.Value) error) (bool, error)) (*rowBuffer, error) {
 	b := &rowBuffer{memory: exec.Account{Pool: scope.Memory.Pool, Limit: scope.Memory.Limit}}
 	bytes := int64(0)
-	_, err := cursor.Fetch(-1, func(row []graph.Value) (err error) {
+	_, err := fetch(-1, func(row []graph.Value) (err error) {
 		b.total++
 		if b.file == nil {
 			size := exec.SizeOf(row)

@@ -104,7 +104,7 @@ type Client interface {
 	// Region is where the client is.
 	Region() string
 	// Forward has the leader run and commit an update. It fails with ErrNotForwarded if nothing was done.
-	Forward(Statement) (ForwardReply, error)
+	Forward(s Statement, emit func([]graph.Value) error) (ForwardReply, error)
 }
 
 // execute starts a statement on g; now is its clock.

@@ -8,6 +8,7 @@ import (
 	"graticule/bolt"
 	"graticule/cypher"
 	"graticule/graph"
+	"graticule/graphstore"
 	"graticule/node/internal/contention"
 	"graticule/telemetry"
 )
@@ -24,6 +25,10 @@ type update struct {
 	conflict error      // that ended the first attempt
 	shown    *entry     // nil unless the client has fetched rows before the commit
 	summary  bolt.Summary
+
+	queue    *queue             // that has it now
+	attempts int                // in queues
+	lock     graphstore.LockKey // that it last did not wait for
 }
 
 func (t *Local) startUpdate(s Statement) (Result, error) {
@@ -57,7 +62,7 @@ func (u *update) start() (err error) {
 
 // drain runs the attempt to its end and keeps its rows.
 func (u *update) drain() (err error) {
-	u.rows, err = bufferRows(u.tx.Scope, u.cursor)
+	u.rows, err = bufferRows(u.tx.Scope, u.cursor.Fetch)
 	endExecution(u.span, u.cursor, err)
 	return err
 }
@@ -154,11 +159,19 @@ func (u *update) commit() error {
 		t.recordLoss(false) // a small statement tries the queue without a reservation first
 	}
 	u.abandon()
+	u.noteRefusal()
 	t.dropSnapshot()
 	t.contender.Release() // the statements ahead of it in the queue must not wait for it
 	t.history.disable()
 	t.Activity.Rerun()
-	return t.db.queue.run(u)
+	return t.db.queues.run(u)
+}
+
+// noteRefusal remembers the lock that has ended the attempt, if one has.
+func (u *update) noteRefusal() {
+	if store := u.tx.store; store != nil && store.Refused() != 0 {
+		u.lock = store.Refused()
+	}
 }
 
 // commitShown commits an update whose client has seen rows. A replay must reproduce the buffered ones too.

@@ -1,0 +1,84 @@
+package txn
+
+import (
+	"errors"
+	"sync"
+	"time"
+
+	"graticule/graphstore"
+)
+
+const (
+	// lockPatience is how long a queue waits for a lock that only its owner's client can free.
+	lockPatience = 20 * time.Millisecond
+	// laneChangesMax bounds how often an update changes lanes. It then waits alone, so that it cannot starve.
+	laneChangesMax = 2
+)
+
+// With these a queue hands an update back to its client's goroutine, which waits in its stead.
+var (
+	errBlocked = errors.New("the update must wait for a lock")
+	errForward = errors.New("the leader should run the update")
+)
+
+// queues are the shared queue of a database and its lanes. A lane is a queue of the updates that need one lock, and may
+// wait for that lock only. So a client that keeps a lock delays no update that could do without it. The zero value is
+// ready.
+type queues struct {
+	shared queue
+
+	mu    sync.Mutex
+	lanes map[graphstore.LockKey]*lane
+}
+
+type lane struct {
+	queue
+	users int // guarded by queues.mu
+}
+
+// run returns when an update whose first attempt met a conflict has committed or failed.
+func (qs *queues) run(u *update) error {
+	err := qs.shared.run(u)
+	for changes := 0; err == errBlocked; changes++ {
+		if changes == laneChangesMax {
+			return (&queue{private: true}).run(u)
+		}
+		err = qs.runInLane(u)
+	}
+	return err
+}
+
+func (qs *queues) runInLane(u *update) error {
+	qs.mu.Lock()
+	l := qs.lanes[u.lock]
+	if l == nil {
+		if qs.lanes == nil {
+			qs.lanes = map[graphstore.LockKey]*lane{}
+		}
+		l = &lane{queue: queue{awaited: u.lock}}
+		qs.lanes[u.lock] = l
+	}
+	l.users++
+	qs.mu.Unlock()
+	defer func() {
+		qs.mu.Lock()
+		defer qs.mu.Unlock()
+		if l.users--; l.users == 0 {
+			delete(qs.lanes, l.awaited)
+		}
+	}()
+	return l.run(u)
+}
+
+// ejectBlocked hands back the jobs that need the lock which has stopped a batch, and returns the others.
+func ejectBlocked(batch []*job) (rest []*job) {
+	lock := batch[0].tx.store.Refused()
+	for _, j := range batch {
+		if j.lock == lock {
+			j.finish(errBlocked)
+		} else {
+			rest = append(rest, j)
+		}
+	}
+	return rest
+}

@@ -1,0 +1,91 @@
+package txn
+
+import (
+	"errors"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"graticule/graphstore"
+)
+
+const counters = "CREATE (:A {v: 0}), (:B {v: 0}), (:C {v: 0})"
+
+func bump(labels ...string) (text string) {
+	for _, l := range labels {
+		text += "CALL () { MATCH (n:" + l + ") SET n.v = n.v + 1 } "
+	}
+	return text
+}
+
+// hold returns an open transaction that has locked the node with a label.
+func (f *fixture) hold(label string) *Local {
+	tx := f.begin(Explicit)
+	f.run(tx, bump(label))
+	return tx
+}
+
+func TestALockDelaysOnlyTheUpdatesThatNeedIt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFixture(t, counters)
+		idle, brief := f.hold("A"), f.hold("B")
+		var waiting, others sync.WaitGroup
+		for range 300 {
+			waiting.Go(func() { f.auto(bump("A")) })
+			others.Go(func() { f.auto(bump("B")) })
+		}
+		synctest.Wait()
+		began := time.Now()
+		brief.Rollback(nil)
+		if others.Wait(); time.Since(began) > 2*lockPatience {
+			t.Errorf("the updates of B took %v", time.Since(began))
+		}
+		f.expect("MATCH (a:A), (b:B) RETURN a.v, b.v", "[0, 300]")
+		time.Sleep(time.Minute)
+		f.commits = 0
+		idle.Rollback(nil)
+		waiting.Wait()
+		f.expect("MATCH (a:A) RETURN a.v", "[300]")
+		if f.commits > 4 || len(f.db.queues.lanes) > 0 {
+			t.Errorf("%d commits for the updates that waited, and %d lanes are left", f.commits, len(f.db.queues.lanes))
+		}
+	})
+}
+
+func TestAnUpdateGetsSeveralContendedLocks(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFixture(t, counters)
+		holders := []*Local{f.hold("A"), f.hold("B"), f.hold("C")}
+		var update sync.WaitGroup
+		update.Go(func() { f.auto(bump("A", "B", "C")) })
+		for _, tx := range holders {
+			time.Sleep(time.Second)
+			if err := tx.Commit(); err != nil {
+				t.Error(err)
+			}
+			tx.Rollback(nil)
+		}
+		update.Wait()
+		f.expect("MATCH (a:A), (b:B), (c:C) RETURN a.v, b.v, c.v", "[2, 2, 2]")
+	})
+}
+
+func TestTheLockTimeoutHoldsInALane(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFixture(t, counters)
+		f.hold("A")
+		var all sync.WaitGroup
+		for range 20 {
+			tx, began := f.begin(AutoCommit), time.Now()
+			tx.LockTimeout = time.Second
+			all.Go(func() {
+				_, err := f.try(tx, bump("A"))
+				if took := time.Since(began); !errors.Is(err, graphstore.ErrLockTimeout) || took > 3*time.Second {
+					t.Errorf("%v after %v", err, took)
+				}
+			})
+		}
+		all.Wait()
+	})
+}
