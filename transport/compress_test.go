@@ -85,7 +85,7 @@ func TestGoldenRecords(t *testing.T) {
 }
 
 func FuzzRecords(f *testing.F) {
-	encoder, _ := recordEncoder()
+	encoder := testCodec.open().encoder
 	for _, size := range []int{recordMax, 4 * recordMax} {
 		packed := encoder.EncodeAll(make([]byte, size), nil)
 		f.Add(append([]byte{recordPacked >> 16, 0, byte(len(packed))}, packed...))
