@@ -124,7 +124,8 @@ var places = []place{
 	{"internal/testing/cases", 8, 0},
 	{"internal/testing/cases/overbolt", 8, 1},
 	{"internal/testing/cases/oracle", 8, 2},
-	{"internal/testing/sim", 8, 0},
+	{"internal/testing/simhost", 8, 0},
+	{"internal/testing/sim", 8, 1},
 	{"e2e", 8, 0},
 	{"bench", 8, 0},
 	{"scripts", 8, 0},
@@ -143,12 +144,12 @@ var exceptions = map[[2]string]string{
 // owners says which packages alone import a library (the beginning of its
 // path), so that it can be replaced in one place.
 var owners = map[string][]string{
-	"github.com/cockroachdb/pebble":    {"graphstore", "replication/consensus", "internal/room", "internal/durable", "internal/host", "internal/testing/sim"}, // the store, the log, the seam for a full disk, its word for damage
+	"github.com/cockroachdb/pebble":    {"graphstore", "replication/consensus", "internal/room", "internal/durable", "internal/host", "internal/testing/simhost"}, // the store, the log, the seam for a full disk, its word for damage
 	"github.com/hashicorp/raft":        {"replication/consensus"},
 	"github.com/hashicorp/serf":        {"region"},
 	"github.com/hashicorp/memberlist":  {"region"},
 	"github.com/hashicorp/go-msgpack":  {"region"},
-	"filippo.io/age":                   {"replication/backup"},
+	"filippo.io/age":                   {"replication/backup", "internal/testing/sim"},
 	"github.com/minio/minio-go":        {"internal/objectstore"},
 	"github.com/quic-go":               {"transport"},
 	"go.opentelemetry.io":              {"telemetry"},
@@ -156,9 +157,9 @@ var owners = map[string][]string{
 	"github.com/blevesearch":           {"graphstore/fulltext"},
 	"github.com/coder/websocket":       {"bolt"},
 	"golang.org/x/crypto/argon2":       {"catalog", "node/internal/clusterkey"},
-	"github.com/spf13/cobra":           {"cmd"},
-	"github.com/neo4j/neo4j-go-driver": {"cmd", "e2e", "internal/testing/difftest", "internal/testing/cases"}, // programs that are clients
-	"github.com/dlclark/regexp2":       {"cypher/fn"},                                                         // the expressions of Java
+	"github.com/spf13/cobra":           {"cmd", "internal/testing/sim"},
+	"github.com/neo4j/neo4j-go-driver": {"cmd", "e2e", "internal/testing/difftest", "internal/testing/cases", "internal/testing/sim", "internal/testing/simhost"}, // programs that are clients
+	"github.com/dlclark/regexp2":       {"cypher/fn"},                                                                                                             // the expressions of Java
 	"github.com/antchfx/xpath":         {"cypher/apoc"},
 	"github.com/go-jose":               {"node/internal/oidc", "internal/testing/idp"},
 	"github.com/go-ldap":               {"node/internal/ldap", "internal/testing/idp"},
