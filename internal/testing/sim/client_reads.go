@@ -1,0 +1,68 @@
+package sim
+
+import "slices"
+
+func (c *client) finishRead(o *operation, r result, err error) map[int][]int64 {
+	var state map[int][]int64
+	if err == nil {
+		state = o.db.state(r)
+	}
+	c.w.finish(o, outcomeOf(err), state)
+	return state
+}
+
+func (c *client) weakRead(db *database, how string) *operation {
+	o := c.w.history.call(db, how)
+	c.w.history.mu.Lock()
+	defer c.w.history.mu.Unlock()
+	o.weak = true
+	return o
+}
+
+var _ = addClient("weak read", clientKind{weight: 2, run: func(c *client, db *database) {
+	d, where := c.driver()
+	o := c.weakRead(db, "read "+where)
+	r, err := autoCommit(d, reading(db), readAll, nil)
+	c.finishRead(o, r, err)
+}})
+
+var _ = addClient("leader read", clientKind{weight: 1, writes: true, run: func(c *client, db *database) {
+	o := c.w.history.call(db, "leader read")
+	r, err := autoCommit(c.routed, writing(db), readAll, nil)
+	c.finishRead(o, r, err)
+}})
+
+var _ = addClient("fresh read", clientKind{weight: 1, writes: true, run: func(c *client, db *database) {
+	d, where := c.driver()
+	o := c.w.history.call(db, "read with maxStaleness 0 "+where)
+	r, err := autoCommit(d, reading(db), readAll, nil, linearizable())
+	c.finishRead(o, r, err)
+}})
+
+// A read with the bookmark of a write sees it, at any server.
+var _ = addClient("own write", clientKind{weight: 2, writes: true, run: func(c *client, db *database) {
+	d, where := c.driver()
+	write, parameters := c.write(db, "before a read "+where)
+	t := begin(d, writing(db))
+	t.run(appendBlindly, parameters)
+	err := t.commit()
+	config := reading(db)
+	config.Bookmarks = t.session.LastBookmarks()
+	t.close()
+	if c.w.finish(write, outcomeOf(err), nil); err != nil {
+		return
+	}
+	d, where = c.driver()
+	o := c.weakRead(db, "read with a bookmark "+where)
+	r, err := autoCommit(d, config, readAll, nil)
+	state := c.finishRead(o, r, err)
+	if err == nil && !slices.Contains(state[write.key], write.id) && db.inOnePeriod(write, o) {
+		c.w.fail("stale-read", "%v lacks the write %v, whose bookmark it had", o, write)
+	}
+}})
+
+func (db *database) inOnePeriod(a, b *operation) bool {
+	db.w.history.mu.Lock()
+	defer db.w.history.mu.Unlock()
+	return slices.ContainsFunc(db.periods, func(p period) bool { return p.holds(a) && p.holds(b) })
+}

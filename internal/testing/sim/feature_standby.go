@@ -1,0 +1,125 @@
+package sim
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+)
+
+const (
+	standbySite = "b"
+	// silenceBound is how long a standby may look current after its source has gone quiet.
+	silenceBound = 4 * time.Minute
+)
+
+// A second cluster follows the archive of the first database.
+var _ = addFeature("standby", feature{needs: "archive", percent: 50, setUp: func(w *world) {
+	source := w.database(w.main, 0)
+	s := w.newSite(standbySite, 1, "neo4j", 1, 0)
+	standby := w.derive(source, s, source.name, time.Time{})
+	source.pair, standby.pair = standby, source
+	standby.follow(source)
+	s.startClients()
+}})
+
+// follow replaces the database by a standby. It is retired if that is refused.
+func (db *database) follow(source *database) {
+	w := db.w
+	db.beginReplacement(time.Time{}.Add(1))
+	db.follows.Store(source)
+	db.archive, db.regions, source.leftArchive = w.newArchiveURI(), nil, false
+	options := map[string]any{"replicaConfig": map[string]any{"pullURI": source.archive}, "archiveURI": db.archive}
+	if w.has("encryption") && db.origin != nil && len(db.periods) == 0 { // later standbys must inherit it
+		options["archiveRecipients"] = []string{w.recipient}
+	}
+	_, _ = source.site.insist("CALL dbms.archive.flush($name)", map[string]any{"name": source.name})
+	statement := "CREATE OR REPLACE REPLICA DATABASE " + db.name + " OPTIONS $options"
+	if _, err := db.site.insist(statement, map[string]any{"options": options}); err != nil {
+		db.retired.Store(true)
+	}
+}
+
+func (w *world) standby() *database {
+	for _, db := range w.live(nil) {
+		if source := db.follows.Load(); source != nil && !source.retired.Load() {
+			return db
+		}
+	}
+	return nil
+}
+
+// A switchover loses nothing. A failover without warnings loses only what was not yet archived.
+var _ = addStep("promote", step{
+	needs: "standby", weight: 8, args: choices{"planned": "yes no", "failback": "yes no"},
+	run: func(w *world, a args) {
+		standby := w.standby()
+		if standby == nil {
+			return
+		}
+		source, complete := standby.follows.Load(), w.archivedUntil().Add(-2*time.Second)
+		options := map[string]any{"fence": true}
+		if w.fenced = true; a.yes("planned") {
+			options = map[string]any{"planned": true}
+			source.site.require("ALTER DATABASE "+source.name+" SET ACCESS READ ONLY", nil)
+			_, _ = source.site.insist("CALL dbms.archive.flush($name)", map[string]any{"name": source.name})
+			time.Sleep(2 * time.Second) // for answers under way
+			complete = time.Now()
+		} else if source.leftArchive { // a standby cannot know that at once
+			complete = time.Now().Add(-silenceBound)
+		}
+		r, err := standby.site.insist("CALL dbms.promoteReplicaDatabase($name, $options)",
+			map[string]any{"name": standby.name, "options": options})
+		if err != nil {
+			w.heal()
+			if a.yes("planned") {
+				source.site.require("ALTER DATABASE "+source.name+" SET ACCESS READ WRITE", nil)
+			}
+			return
+		}
+		if warnings, _ := r.rows[0]["warnings"].([]any); len(warnings) > 0 && !a.yes("planned") {
+			complete = time.Time{}
+		}
+		source.beginReplacement(time.Now())
+		source.retired.Store(true)
+		standby.inherit(source.kept(complete))
+		standby.follows.Store(nil)
+		w.disturb()
+		if w.settle(); a.yes("failback") {
+			source.follow(standby)
+			time.Sleep(3 * time.Second) // servers may take this long to learn of a replacement
+			source.retired.Store(false)
+		}
+	},
+})
+
+// A standby catches up with its idle source, or its status says that it does not.
+var _ = addCheck("1 standby", func(w *world) {
+	standby := w.standby()
+	if standby == nil {
+		return
+	}
+	source := standby.follows.Load()
+	err := within(silenceBound, func() error {
+		status, err := standby.site.next().run("system", "CALL dbms.archive.standbys()", nil)
+		if err != nil || len(status.rows) != 1 {
+			return fmt.Errorf("its status is %v: %w", status.rows, err)
+		}
+		lag, _ := status.rows[0]["lagSeconds"].(float64)
+		if problem, _ := status.rows[0]["error"].(string); source.leftArchive && (problem != "" || lag > 60) {
+			return nil
+		}
+		theirs, err := source.run(readAll, nil, linearizable())
+		if err != nil {
+			return err
+		}
+		ours, err := standby.site.next().read(standby.name, readAll, nil)
+		if err == nil && !maps.EqualFunc(source.state(theirs), standby.state(ours), slices.Equal) {
+			err = fmt.Errorf("it has %v, its source %v, and its status is %v", standby.state(ours), source.state(theirs), status.rows)
+		}
+		return err
+	})
+	if err != nil {
+		w.fail("standby-behind", "%v: %v", standby, err)
+	}
+})
