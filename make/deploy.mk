@@ -1,4 +1,4 @@
-.PHONY: install dist image provider deploy-test deploy-test-quick
+.PHONY: install dist image provider deploy-test deploy-test-quick troubles-test
 
 # Terraform and OpenTofu both look for providers here.
 PLUGIN_DIR ?= $(HOME)/.terraform.d/plugins
@@ -22,3 +22,5 @@ deploy-test: build ## Terraform, containers, Helm, packages and S3 with the real
 	scripts/deploy-test full $(ARGS)
 deploy-test-quick: build ## the part of deploy-test that CI runs
 	scripts/deploy-test quick $(ARGS)
+troubles-test: build ## staged faults, of which diagnose must name the cause first (Linux, root): [ARGS="-k clock"]
+	scripts/deploy-test troubles $(ARGS)

@@ -56,6 +56,8 @@ var httpAccessRules = map[string]struct {
 	"GET /console/api/statements":   {validUsers, false, []string{"GET /console/api/statements"}},
 	"GET /console/api/transactions": {validUsers, false, []string{"GET /console/api/transactions"}},
 	"GET /console/api/round-trips":  {"neo4j restricted operator", false, []string{"GET /console/api/round-trips"}},
+	"GET /console/api/history":      {dataReaders + " operator", false, []string{"GET /console/api/history?database=vault"}},
+	"GET /console/api/problems":     {"neo4j restricted operator", false, []string{"GET /console/api/problems"}},
 	"POST /console/api/terminate":   {validUsers, false, []string{"POST /console/api/terminate"}},
 }
 

@@ -65,6 +65,7 @@ type Node struct {
 
 	cfg      Config                 // as it was at the start
 	live     atomic.Pointer[Config] // with what was changed since
+	step     atomic.Pointer[string] // of the start; nil once the server stops
 	boltTLS  *certificate           // nil means none
 	httpsTLS *certificate           // nil means none
 	keys     *clusterkey.Ring       // nil with certificates from files
@@ -145,28 +146,30 @@ func (n *Node) Run(ctx context.Context) error {
 		{"fetch signing keys", func() (func(), error) { return n.startKeyRefresh(group, work) }}, // in the background
 		{"listen for HTTP", func() (func(), error) { return n.openHTTP(group) }},                 // so that /ready answers from the start
 		{"listen for HTTPS", func() (func(), error) { return n.openHTTPS(group) }},
-		{"listen for metrics", func() (func(), error) { return n.openMetrics(group) }},                            // they tell of the start, too
-		{"resolve the advertised address", func() (func(), error) { return nil, n.awaitOwnName(gctx) }},           // gossip announces it
-		{"open the QUIC endpoint", func() (func(), error) { return n.openNetwork(group, work) }},                  // everything between servers rides on it
-		{"read the generations", n.openGenerations},                                                               // before the log is written
-		{"open the log store", n.openLogs},                                                                        // before any group
-		{"clear the temporary files", n.openDisk},                                                                 // the log store is open: they are no other server's
-		{"open the catalog", n.openCatalog},                                                                       // what is known of the cluster
-		{"forget the original of a copy", n.forgetOriginal},                                                       // before gossip dials it
-		{"join the gossip", func() (func(), error) { return n.openGossip(group, work) }},                          // finds the others
-		{"answer the other servers", n.answerServers},                                                             // who know of this one by the gossip, and ask for all of the above
-		{"exchange generations", func() (func(), error) { return n.startGenerations(group, work) }},               // before any group votes
-		{"start the controller", func() (func(), error) { return n.startController(group, work) }},                // it bootstraps the catalog
-		{"join or found the system database", func() (func(), error) { return n.system.Open(gctx, group, work) }}, // needs the others
-		{"settle the cluster keys", func() (func(), error) { return nil, n.settleKeys(gctx) }},                    // asks the cluster it has joined
-		{"archive the system database", func() (func(), error) { return n.startArchives(group, work) }},           // the others are archived by their replicas
-		{"hold the copies placed here", func() (func(), error) { return n.replicas.Open(gctx, group, work) }},     // needs the catalog
-		{"maintain projected graphs", func() (func(), error) { return n.startAnalytics(group, work) }},            // by the catalog
+		{"listen for metrics", func() (func(), error) { return n.openMetrics(group) }},                  // they tell of the start, too
+		{stepResolve, func() (func(), error) { return nil, n.awaitOwnName(gctx) }},                      // gossip announces it
+		{"open the QUIC endpoint", func() (func(), error) { return n.openNetwork(group, work) }},        // everything between servers rides on it
+		{"read the generations", n.openGenerations},                                                     // before the log is written
+		{"open the log store", n.openLogs},                                                              // before any group
+		{"clear the temporary files", n.openDisk},                                                       // the log store is open: they are no other server's
+		{"open the catalog", n.openCatalog},                                                             // what is known of the cluster
+		{"forget the original of a copy", n.forgetOriginal},                                             // before gossip dials it
+		{"join the gossip", func() (func(), error) { return n.openGossip(group, work) }},                // finds the others
+		{"answer the other servers", n.answerServers},                                                   // who know of this one by the gossip, and ask for all of the above
+		{"exchange generations", func() (func(), error) { return n.startGenerations(group, work) }},     // before any group votes
+		{"start the controller", func() (func(), error) { return n.startController(group, work) }},      // it bootstraps the catalog
+		{stepSystem, func() (func(), error) { return n.system.Open(gctx, group, work) }},                // needs the others
+		{"settle the cluster keys", func() (func(), error) { return nil, n.settleKeys(gctx) }},          // asks the cluster it has joined
+		{"archive the system database", func() (func(), error) { return n.startArchives(group, work) }}, // the others are archived by their replicas
+		{"open the replicas", func() (func(), error) { return n.replicas.Open(gctx, group, work) }},     // needs the catalog
+		{"maintain projected graphs", func() (func(), error) { return n.startAnalytics(group, work) }},  // by the catalog
 		{"run triggers", func() (func(), error) { return n.sessions.Triggers.Close, nil }},
 		{"run background jobs", func() (func(), error) { return n.jobs.Close, nil }}, // they end before the replicas close
 		{"pace the garbage collector", n.openPace},                                   // for the traffic to come
-		{"listen for Bolt", func() (func(), error) { return n.openBolt(group) }},     // last: clients come when all is there
+		{"record the history", func() (func(), error) { return n.startHistory(group, work) }},
+		{"listen for Bolt", func() (func(), error) { return n.openBolt(group) }}, // last: clients come when all is there
 	} {
+		n.step.Store(&step.name)
 		stop, err := step.run()
 		if stop != nil { // also of what has begun and then failed
 			undo = append(undo, stop)
@@ -188,6 +191,7 @@ func (n *Node) Run(ctx context.Context) error {
 	if ctx.Err() != nil { // asked to stop, not failed
 		n.drain()
 	}
+	n.step.Store(nil)
 	n.local.Ready.Store(false)
 	n.local.Log.Info("stopping")
 	n.replicas.HandOver()

@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -189,7 +190,7 @@ func (c *cluster) awaitReadiness(m *member, want string) {
 		}
 		defer func() { _ = r.Body.Close() }()
 		body, _ := io.ReadAll(r.Body)
-		return string(body) == want+"\n"
+		return strings.HasPrefix(string(body), want)
 	})
 }
 

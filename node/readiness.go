@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"graticule/internal/diagnosis"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
 	"graticule/node/internal/readiness"
@@ -14,6 +15,58 @@ import (
 
 // resolveWarnInterval is how often a server repeats that its own name does not resolve.
 const resolveWarnInterval = 30 * time.Second
+
+// The steps of the start that wait for something outside the server.
+const (
+	stepResolve = "resolve the advertised address"
+	stepSystem  = "join or bootstrap the system database"
+)
+
+// waiting says why the server is not ready. Reading the step orders this after what the earlier steps have set.
+func (n *Node) waiting() diagnosis.Waiting {
+	step := n.step.Load()
+	switch {
+	case step == nil:
+		return diagnosis.Waiting{For: diagnosis.Stopping}
+	case *step == stepResolve:
+		return diagnosis.Waiting{For: diagnosis.ForName}
+	case *step != stepSystem:
+		return diagnosis.Waiting{For: diagnosis.ForStep, Step: *step}
+	}
+	w := diagnosis.Waiting{For: diagnosis.ForQuorum, Distrust: diagnosis.Distrusts(n.recentLog.Entries(), time.Now())}
+	for _, m := range n.local.Members.Topology().Alive() {
+		if m.Mode != "SECONDARY" {
+			w.Seen++
+		}
+	}
+	if n.system.Forming() {
+		w.For, w.Needed = diagnosis.ForServers, n.cfg.FoundingPrimaries
+	}
+	return w
+}
+
+func (n *Node) newVotes() *readiness.Votes {
+	return &readiness.Votes{
+		View: func() readiness.View {
+			state, _ := n.local.Catalog.State()
+			return readiness.View{Self: n.local.ID, State: state, Down: n.local.Unavailable(state), Voters: func(id string) []string {
+				if g := n.replicas.Group(id); g != nil {
+					return g.Voters()
+				}
+				return nil
+			}}
+		},
+		SystemMembers: func(ctx context.Context) []string {
+			members := n.system.GroupMembers()
+			for _, server := range n.system.LeaderCandidates() {
+				if len(members) == 0 { // a server that fails or is no member leaves them empty
+					_ = n.peers.Call(ctx, server, peer.Request{Op: "members", Database: local.SystemGroup}, &members)
+				}
+			}
+			return members
+		},
+	}
+}
 
 func (n *Node) newQuorum() *readiness.Quorum {
 	return &readiness.Quorum{

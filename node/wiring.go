@@ -13,6 +13,7 @@ import (
 	"graticule/node/internal/scrub"
 	"graticule/node/internal/session"
 	"graticule/node/internal/system"
+	"graticule/node/internal/timeseries"
 	"graticule/queryapi"
 	"graticule/routing"
 	"time"
@@ -155,6 +156,8 @@ func (n *Node) wire() {
 		MetricsHandler: n.metricsHandler,
 		Quorum:         n.newQuorum(),
 		Diagnose:       n.diagnose,
+		Votes:          n.newVotes(),
+		Waiting:        n.waiting,
 		Console:        console.New(console.Config{NoAuth: cfg.NoAuth, Fallback: queryapi.Console}),
 		ConsoleAPI: &consoleapi.Service{
 			Resources: &n.local,
@@ -163,6 +166,9 @@ func (n *Node) wire() {
 			Sessions:  &n.sessions.Activity,
 			Region:    cfg.Region,
 			NoAuth:    cfg.NoAuth,
+			Series:    new(timeseries.Store),
+			Gatherer:  n.gathererOnce(),
+			Diagnose:  n.diagnose,
 		},
 		Config: httpapi.Config{
 			HTTPSAdvertised: cfg.HTTPS.Advertised,

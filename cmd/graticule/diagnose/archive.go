@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"graticule/internal/objectstore"
 )
@@ -18,13 +19,15 @@ import (
 // unsafeInPath matches what a server's name, which is any text, must not bring into a file name.
 var unsafeInPath = regexp.MustCompile(`[^\w-]+`)
 
-// writeArchive returns the path of the file, which only its owner can read.
-func writeArchive(to string, c *cluster, summary string) (string, error) {
+func pack(c *cluster, summary string) (*bytes.Buffer, error) {
 	files := map[string][]byte{"problems.txt": []byte(summary)}
-	for name, rows := range c.tables {
+	if c.roundTrips != nil {
+		files["cluster/links.json"] = c.roundTrips
+	}
+	for name, rows := range c.Tables {
 		content, err := json.MarshalIndent(rows, "", "  ")
 		if err != nil {
-			return "", err
+			return nil, err
 		}
 		files["cluster/"+name+".json"] = content
 	}
@@ -34,24 +37,26 @@ func writeArchive(to string, c *cluster, summary string) (string, error) {
 			if strings.HasSuffix(name, ".json") && json.Indent(&indented, content, "", "  ") == nil {
 				content = indented.Bytes()
 			}
-			files[fmt.Sprintf("servers/%d-%.60s/%s", i+1, unsafeInPath.ReplaceAllString(s.name, "_"), name)] = content
+			files[fmt.Sprintf("servers/%d-%.60s/%s", i+1, unsafeInPath.ReplaceAllString(s.Name, "_"), name)] = content
 		}
 	}
 	var archive bytes.Buffer
 	zipped := zip.NewWriter(&archive)
 	for _, name := range slices.Sorted(maps.Keys(files)) {
-		w, err := zipped.CreateHeader(&zip.FileHeader{Name: name, Method: zip.Deflate, Modified: c.taken})
+		w, err := zipped.CreateHeader(&zip.FileHeader{Name: name, Method: zip.Deflate, Modified: c.Taken})
 		if err == nil {
 			_, err = w.Write(files[name])
 		}
 		if err != nil {
-			return "", err
+			return nil, err
 		}
 	}
-	if err := zipped.Close(); err != nil {
-		return "", err
-	}
-	name := "graticule-diagnostics-" + c.taken.UTC().Format("2006-01-02T15-04-05") + ".zip"
+	return &archive, zipped.Close()
+}
+
+// store returns the path of the file, which only its owner can read.
+func store(to string, taken time.Time, archive *bytes.Buffer) (string, error) {
+	name := "graticule-diagnostics-" + taken.UTC().Format("2006-01-02T15-04-05") + ".zip"
 	if strings.HasSuffix(to, ".zip") {
 		to, name = filepath.Split(to)
 	}
@@ -59,5 +64,5 @@ func writeArchive(to string, c *cluster, summary string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return folder.Locate(name), folder.Put(context.Background(), name, &archive)
+	return folder.Locate(name), folder.Put(context.Background(), name, archive)
 }

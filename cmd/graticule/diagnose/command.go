@@ -3,12 +3,12 @@ package diagnose
 import (
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"graticule/cmd/graticule/internal/httpclient"
+	"graticule/internal/diagnosis"
 )
 
 type options struct {
@@ -25,7 +25,8 @@ func Command() *cobra.Command {
 		Use:   "diagnose [ADDRESS…]",
 		Short: "Write a diagnostics archive of the cluster, and print its problems with their remedies",
 		Long: `Finds all servers through the given HTTP addresses (by default localhost:7474) and collects versions, settings,
-topology, events, metrics, profiles and recent logs. The archive holds no password, key, statement or graph value.
+topology, events, open transactions, metrics, profiles and recent logs. The archive holds no password, key, statement or
+graph value. If the cluster has never formed, give the addresses of all servers.
 
 The user needs SERVER MANAGEMENT. The exit code is 0 if the archive was written, whatever the problems.`,
 		Example: "  graticule diagnose -u neo4j --to-path /tmp db1:7474",
@@ -41,7 +42,7 @@ The user needs SERVER MANAGEMENT. The exit code is 0 if the archive was written,
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&o.to, "to-path", ".", "folder for the archive, or its name if that ends in .zip")
+	f.StringVar(&o.to, "to-path", ".", "folder for the archive, its name if that ends in .zip, or - for standard output")
 	f.IntVar(&o.cpuSeconds, "cpu-seconds", 5, "length of each server's CPU profile; 0 for none")
 	f.DurationVar(&o.timeout, "timeout", 15*time.Second, "limit of one request")
 	o.login.Register(f)
@@ -53,27 +54,22 @@ func (o *options) run(cmd *cobra.Command, addresses []string) error {
 	if err != nil {
 		return err
 	}
-	summary := summarize(c, problems(c))
-	path, err := writeArchive(o.to, c, summary)
-	_, _ = fmt.Fprint(cmd.OutOrStdout(), summary)
+	summary := diagnosis.Summary(&c.Cluster, diagnosis.Problems(&c.Cluster))
+	archive, err := pack(c, summary)
+	if o.to == "-" {
+		if _, _ = fmt.Fprint(cmd.ErrOrStderr(), summary); err == nil {
+			_, err = archive.WriteTo(cmd.OutOrStdout())
+		}
+		return err
+	}
+	_, _ = fmt.Fprintln(cmd.OutOrStdout(), summary)
+	var path string
+	if err == nil {
+		path, err = store(o.to, c.Taken, archive)
+	}
 	if err != nil {
-		return fmt.Errorf("write the archive: %w", err)
+		return fmt.Errorf("write the archive (--to-path - sends it to standard output): %w", err)
 	}
 	_, err = fmt.Fprintln(cmd.OutOrStdout(), "Wrote", path)
 	return err
-}
-
-func summarize(c *cluster, found []problem) string {
-	var text strings.Builder
-	answered := 0
-	for _, s := range c.servers {
-		if s.failure == "" {
-			answered++
-		}
-	}
-	fmt.Fprintf(&text, "%d of %d servers answered. Problems: %d.\n", answered, len(c.servers), len(found))
-	for _, p := range found {
-		fmt.Fprintf(&text, "\n%s: %s\n  %s\n", p.severity, p.text, p.remedy)
-	}
-	return text.String() + "\n"
 }

@@ -4,33 +4,29 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
-)
 
-// sample is one series of a server's own metrics, without the prefix graticule_.
-type sample struct {
-	name, database string
-	value          float64
-}
+	"graticule/internal/diagnosis"
+)
 
 var (
 	sampleLine    = regexp.MustCompile(`^graticule_(\w+)(\{.*\})? (\S+)\s*$`)
 	databaseLabel = regexp.MustCompile(`[{,]database="([^"]*)"`)
 )
 
-func parseMetrics(text string) []sample {
-	var samples []sample
+func parseMetrics(text string) []diagnosis.Sample {
+	var samples []diagnosis.Sample
 	for line := range strings.Lines(text) {
 		match := sampleLine.FindStringSubmatch(line)
-		if match == nil {
+		if match == nil || !diagnosis.Reads(match[1]) {
 			continue
 		}
 		value, err := strconv.ParseFloat(match[3], 64)
 		if err != nil {
 			continue
 		}
-		s := sample{name: match[1], value: value}
+		s := diagnosis.Sample{Name: match[1], Value: value}
 		if label := databaseLabel.FindStringSubmatch(match[2]); label != nil {
-			s.database = label[1]
+			s.Database = label[1]
 		}
 		samples = append(samples, s)
 	}

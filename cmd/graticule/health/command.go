@@ -21,7 +21,7 @@ const retryInterval = 250 * time.Millisecond
 type options struct {
 	login            httpclient.Flags
 	live, replicated bool
-	quorum           bool
+	quorum, stopping bool
 	databases        []string
 	wait, timeout    time.Duration
 }
@@ -36,7 +36,7 @@ func Command() *cobra.Command {
 the server that the NEO4J_ variables describe, by default localhost:7474.
 
 --database and --replicated need a login, unless dbms.security.cluster_status_auth_enabled is false.`,
-		Example: "  graticule health --replicated --wait 5m db1:7474 db2:7474 db3:7474 && systemctl restart graticule",
+		Example: "  graticule health --replicated --wait 5m db1:7474 && systemctl restart graticule",
 		RunE: func(cmd *cobra.Command, addresses []string) error {
 			cmd.SilenceUsage = true
 			if len(addresses) == 0 {
@@ -58,13 +58,16 @@ the server that the NEO4J_ variables describe, by default localhost:7474.
 	f.BoolVar(&o.quorum, "quorum", false, "also require contact with a leader of the system database (/ready?quorum=true)")
 	f.StringSliceVarP(&o.databases, "database", "d", nil, "also require an open replica of this database")
 	f.BoolVar(&o.replicated, "replicated", false,
-		"also require that every primary knows a leader, and that the servers have caught up with each other")
+		"also find the primaries of these servers' databases, and require that all are up, know a leader and have caught up")
+	f.BoolVar(&o.stopping, "stopping", false,
+		"pass at once if the first server is not ready itself, since stopping it then costs no quorum")
 	f.DurationVar(&o.wait, "wait", 0, "keep trying for this long")
 	f.DurationVar(&o.timeout, "timeout", 5*time.Second, "limit of one request")
 	o.login.Register(f)
 	cmd.MarkFlagsMutuallyExclusive("live", "replicated")
 	cmd.MarkFlagsMutuallyExclusive("live", "database")
 	cmd.MarkFlagsMutuallyExclusive("live", "quorum")
+	cmd.MarkFlagsMutuallyExclusive("live", "stopping")
 	return cmd
 }
 
@@ -102,6 +105,9 @@ func (o *options) run(ctx context.Context, addresses []string) error {
 }
 
 func (o *options) check(ctx context.Context, servers []*httpclient.Client) error {
+	if o.stopping && o.dispensable(ctx, servers[0]) {
+		return nil
+	}
 	paths := []string{"ready"}
 	if o.live {
 		paths = []string{"live"}
@@ -122,6 +128,13 @@ func (o *options) check(ctx context.Context, servers []*httpclient.Client) error
 		return o.checkReplication(ctx, servers)
 	}
 	return nil
+}
+
+func (o *options) dispensable(ctx context.Context, server *httpclient.Client) bool {
+	ctx, cancel := context.WithTimeout(ctx, o.timeout)
+	defer cancel()
+	waiting, err := server.Waiting(ctx)
+	return err == nil && waiting != nil
 }
 
 func (o *options) get(ctx context.Context, server *httpclient.Client, path string, out any) error {

@@ -62,3 +62,43 @@ func TestLocalAddressFollowsTheEnvironment(t *testing.T) {
 		}
 	}
 }
+
+func TestReplicatedFindsThePrimaries(t *testing.T) {
+	var addresses [2]string
+	var states [2]atomic.Value
+	for i, id := range []string{"a", "b"} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			member := id
+			switch state := states[i].Load().(string); {
+			case state == "emptied":
+				member = "new"
+			case state != "" && r.URL.Path == "/ready":
+				http.Error(w, state, http.StatusServiceUnavailable)
+				return
+			}
+			_, _ = fmt.Fprintf(w, `[{"databaseName": "shop", "databaseUuid": "1",
+				"databaseStatus": {"memberId": %q, "core": true, "leader": "a", "votingMembers": ["a", "b"]},
+				"primaries": [{"serverId": "a", "httpAddress": %q}, {"serverId": "b", "httpAddress": %q}]}]`,
+				member, addresses[0], addresses[1])
+		}))
+		defer server.Close()
+		addresses[i] = server.Listener.Addr().String()
+	}
+	for _, step := range []struct{ a, b, flags, want string }{
+		{"", "", "", "<nil>"},
+		{"", "stopping", "--stopping", "stopping"},
+		{"", "emptied", "--timeout=1s", "server b is not open"},
+		{"dropped from the cluster", "stopping", "", "dropped"},
+		{"dropped from the cluster", "stopping", "--stopping", "<nil>"},
+	} {
+		states[0].Store(step.a)
+		states[1].Store(step.b)
+		cmd := Command()
+		cmd.SetOut(io.Discard)
+		cmd.SetErr(io.Discard)
+		cmd.SetArgs(append(strings.Fields(step.flags), "--replicated", addresses[0]))
+		if err := cmd.ExecuteContext(t.Context()); !strings.Contains(fmt.Sprint(err), step.want) {
+			t.Errorf("%v: got %v", step, err)
+		}
+	}
+}

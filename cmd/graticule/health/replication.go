@@ -20,6 +20,7 @@ type replica struct {
 		Voters  []string `json:"votingMembers"`
 		Applied uint64   `json:"lastAppliedRaftIndex"`
 	} `json:"databaseStatus"`
+	Primaries []httpclient.Row `json:"primaries"` // with their addresses; servers up to 0.3.0 give none
 }
 
 // checkReplication notes how far each database is now and gives all replicas one timeout to get there. Comparing
@@ -44,19 +45,47 @@ func (o *options) checkReplication(ctx context.Context, servers []*httpclient.Cl
 	}
 }
 
-func (o *options) replicas(ctx context.Context, servers []*httpclient.Client) ([]replica, error) {
+// replicas lists those of the given servers, and of the primaries that they lead to. A primary that is among the given
+// ones is not asked at its advertised address, which may be out of reach.
+func (o *options) replicas(ctx context.Context, given []*httpclient.Client) ([]replica, error) {
 	var all []replica
-	for _, server := range servers {
-		var hosted []replica
-		if err := o.get(ctx, server, "dbms/cluster/status", &hosted); err != nil {
-			return nil, err
+	seen := map[string]bool{} // by server id
+	for round, found := given, false; len(round) > 0; found = true {
+		first := len(all)
+		for _, server := range round {
+			hosted, err := o.hosted(ctx, server, found)
+			if err != nil {
+				return nil, err
+			}
+			for _, r := range hosted {
+				all, seen[r.Status.Server] = append(all, r), true
+			}
 		}
-		for _, r := range hosted {
-			r.host = server.Host()
-			all = append(all, r)
+		round = nil
+		for _, r := range all[first:] {
+			for _, primary := range r.Primaries {
+				if id, address := primary.Text("serverId"), given[0].Address(primary); !seen[id] && address != "" {
+					round, seen[id] = append(round, given[0].At(address)), true
+				}
+			}
 		}
 	}
 	return all, nil
+}
+
+// hosted also checks the readiness of a server that was found, since one that drains still lists its replicas.
+func (o *options) hosted(ctx context.Context, server *httpclient.Client, found bool) ([]replica, error) {
+	if found {
+		if err := o.get(ctx, server, "ready", nil); err != nil {
+			return nil, err
+		}
+	}
+	var hosted []replica
+	err := o.get(ctx, server, "dbms/cluster/status", &hosted)
+	for i := range hosted {
+		hosted[i].host = server.Host()
+	}
+	return hosted, err
 }
 
 // caughtUp requires every voter to be among the replicas: one that is not may be down, or may have failed to open

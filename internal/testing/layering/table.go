@@ -62,6 +62,7 @@ var places = []place{
 	{"node/internal/redact", 6, 0},
 	{"node/internal/diagnostics", 6, 0},
 	{"node/internal/readiness", 6, 0},
+	{"node/internal/timeseries", 6, 0},
 	{"node/internal/seedsource", 6, 0},
 	{"node/internal/consistency", 6, 0},
 	{"node/internal/commitid", 6, 0},

@@ -144,18 +144,22 @@ type Summary struct {
 	Statement     string `json:"statement"`
 	Status        string `json:"status"`
 	ElapsedMillis int64  `json:"elapsedMillis"`
+	Locks         int64  `json:"locks"`
+	BlockedBy     string `json:"blockedBy,omitempty"` // a transaction on the same server
+	WaitMillis    int64  `json:"waitMillis,omitempty"`
 }
 
 // Summaries lists the open transactions that visible admits.
 func (tr *Tracker) Summaries(visible func(database, account string) bool) []Summary {
 	var all []Summary
-	waits := tr.lockWaits()
+	held, waits := tr.locksHeld(), tr.lockWaits()
 	for _, t := range tr.Open() {
 		database := t.request.Database
 		if t.hidden() || !visible(database, t.account) {
 			continue
 		}
 		sum := Summary{ID: t.ID(), Database: database, User: t.user, ElapsedMillis: time.Since(t.started).Milliseconds()}
+		sum.Locks = held[t.number]
 		idle := true
 		if s := t.Statement(); s != nil {
 			text, _ := redact.Statement(s.text)
@@ -169,7 +173,8 @@ func (tr *Tracker) Summaries(visible func(database, account string) bool) []Summ
 		case server != nil:
 			sum.Status = "Routed to " + *server
 		case blocked:
-			sum.Status = "Blocked by " + ID(database, wait.Lock.Transaction)
+			sum.BlockedBy, sum.WaitMillis = ID(database, wait.Lock.Transaction), time.Since(wait.Since).Milliseconds()
+			sum.Status = "Blocked by " + sum.BlockedBy
 		case t.queued.Load() != nil:
 			sum.Status = "Queued"
 		case t.committing.Load():

@@ -1,5 +1,5 @@
 // Package consoleapi answers what the web console cannot ask in Cypher: the traces, commit latency, statement
-// statistics and transactions of all servers.
+// statistics, transactions, history and problems of all servers.
 //
 // Each server keeps only its own share of these. The server that gets a request asks all others with the peer
 // operation "inspect", one goroutine each for the length of the request, and merges their answers. Every server

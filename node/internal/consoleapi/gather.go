@@ -33,6 +33,7 @@ type question struct {
 	ID       string          `json:"id,omitempty"` // of a trace or a transaction
 	Stage    string          `json:"stage,omitempty"`
 	Search   telemetry.Query `json:"search,omitzero"`
+	Window   time.Duration   `json:"window,omitempty"`
 }
 
 // origin says where an item comes from.
@@ -76,6 +77,13 @@ func (s *Service) answer(q question) (any, error) {
 		return s.localTransactions(visible), nil
 	case "round-trips":
 		return s.localRoundTrips(), g.DBMS("show_server")
+	case "history":
+		return s.localHistory(q, g)
+	case "facts":
+		if err := g.DBMS("server_management"); err != nil {
+			return nil, err
+		}
+		return s.localFacts(g), nil
 	case "terminate":
 		return s.Sessions.TerminateOne(g, q.ID), nil
 	}
@@ -112,14 +120,18 @@ func (s *Service) alive(server string) bool {
 
 // gather asks all servers as the request's user, within the request's region and database filters.
 func gather[T any](s *Service, r *http.Request, q question) gathered[T] {
-	filter := r.URL.Query()
-	q.caller, q.Database = callerOf(r), filter.Get("database")
+	only := r.URL.Query().Get("region")
+	return gatherFrom[T](s, r, q, func(server *catalog.Server) bool { return only == "" || only == server.Region })
+}
+
+func gatherFrom[T any](s *Service, r *http.Request, q question, include func(*catalog.Server) bool) gathered[T] {
+	q.caller, q.Database = callerOf(r), r.URL.Query().Get("database")
 	out := gathered[T]{Items: []T{}, Unreachable: []string{}}
 	var mu sync.Mutex
 	var wg sync.WaitGroup
 	state, _ := s.Catalog.State()
 	for _, server := range state.Roster() {
-		if only := filter.Get("region"); only != "" && only != server.Region {
+		if !include(server) {
 			continue
 		}
 		wg.Go(func() {

@@ -6,11 +6,15 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/prometheus/client_golang/prometheus"
+
+	"graticule/internal/diagnosis"
 	"graticule/node/internal/activity"
 	"graticule/node/internal/auth"
 	"graticule/node/internal/failure"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
+	"graticule/node/internal/timeseries"
 	"graticule/status"
 )
 
@@ -22,6 +26,9 @@ type Service struct {
 	Sessions Sessions
 	Region   string
 	NoAuth   bool
+	Series   *timeseries.Store
+	Gatherer func() prometheus.Gatherer
+	Diagnose func(*auth.Grants) diagnosis.Report
 }
 
 // Peers is the part of peer.RPC that this package calls.
@@ -56,7 +63,9 @@ func (s *Service) Handler(endpoint Endpoint) http.HandlerFunc {
 		w.Header().Set("Cache-Control", "no-store")
 		if err != nil {
 			e, code := failure.Of(err), http.StatusServiceUnavailable
-			if strings.HasPrefix(e.Code, "Neo.ClientError") {
+			if e.Code == status.Forbidden {
+				code = http.StatusForbidden
+			} else if strings.HasPrefix(e.Code, "Neo.ClientError") {
 				code = http.StatusBadRequest
 			}
 			w.WriteHeader(code)

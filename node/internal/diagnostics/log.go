@@ -8,7 +8,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
+
+	"graticule/internal/diagnosis"
 )
 
 const (
@@ -18,12 +19,7 @@ const (
 )
 
 // Entry is one record of the log, after redaction.
-type Entry struct {
-	Time    time.Time         `json:"time"`
-	Level   string            `json:"level"`
-	Message string            `json:"msg"`
-	Attrs   map[string]string `json:"attrs,omitempty"`
-}
+type Entry = diagnosis.LogEntry
 
 // Log keeps the last records of level Info and above. The zero value is empty.
 type Log struct {

@@ -11,28 +11,13 @@ import (
 
 const cpuSecondsMax = 30
 
-// Report is the answer to GET /diagnostics.
-type Report struct {
-	ServerID     string               `json:"serverId"`
-	Name         string               `json:"name"`
-	Version      string               `json:"version"`
-	Platform     string               `json:"platform"`
-	Processors   int                  `json:"processors"`
-	Started      time.Time            `json:"started"`
-	Now          time.Time            `json:"now"`
-	Quorum       bool                 `json:"quorum"`
-	Certificates map[string]time.Time `json:"certificates"` // expiry by port
-	Settings     map[string]string    `json:"settings"`     // those that were set
-	Log          []Entry              `json:"log"`
-}
-
 var (
 	secretName = regexp.MustCompile(`(?i)(secret|password|token|credentials?|headers)$`)
 	// secretValue matches a URL with a user part or a query, and parameters such as client_secret=….
 	secretValue = regexp.MustCompile(`://.*[@?]|(?i:secret)\s*=`)
 )
 
-// Setting returns the value of a setting as a Report may show it.
+// Setting returns the value of a setting as a report may show it.
 func Setting(name, value string) string {
 	if value != "" && secretName.MatchString(name) || secretValue.MatchString(value) {
 		return withheld

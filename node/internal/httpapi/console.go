@@ -19,6 +19,8 @@ func (n *Server) consoleRoutes() []httpRoute {
 		{"GET /console/api/statements", users, api.Handler(api.Statements)},
 		{"GET /console/api/transactions", users, api.Handler(api.Transactions)},
 		{"GET /console/api/round-trips", n.users(mayShowServers), api.Handler(api.RoundTrips)},
+		{"GET /console/api/history", users, api.Handler(api.History)},
+		{"GET /console/api/problems", n.users(mayDiagnose), api.Handler(api.Problems(n.systemRows))},
 		{"POST /console/api/terminate", users, api.Handler(api.Terminate)},
 	}
 }

@@ -1,12 +1,9 @@
 package httpapi
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"slices"
-	"strconv"
 	"strings"
 
 	"graticule/catalog"
@@ -39,38 +36,6 @@ func (n *Server) serveDiscovery(w http.ResponseWriter, r *http.Request) {
 
 // serveLive answers as long as the process serves HTTP: a restart does not help a server that waits for a quorum.
 func serveLive(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "live") }
-
-// serveReady tells whether the server takes clients. With `?quorum=true` it must also be in contact with a leader of
-// the system database; `&failOpen=true` waives that if no server of its region is.
-func (n *Server) serveReady(w http.ResponseWriter, r *http.Request) {
-	quorum, err := strconv.ParseBool(cmp.Or(r.URL.Query().Get("quorum"), "false"))
-	failOpen, other := strconv.ParseBool(cmp.Or(r.URL.Query().Get("failOpen"), "false"))
-	if err != nil || other != nil {
-		http.Error(w, "quorum and failOpen must be true or false", http.StatusBadRequest)
-		return
-	}
-	if n.Drain.Begun() {
-		http.Error(w, "stopping", http.StatusServiceUnavailable)
-		return
-	}
-	if !n.Ready.Load() {
-		http.Error(w, "not ready", http.StatusServiceUnavailable)
-		return
-	}
-	if s, _ := n.Catalog.State(); n.Dropped.Load() || slices.Contains(s.DroppedServers, n.ID) {
-		http.Error(w, "dropped from the cluster", http.StatusServiceUnavailable)
-		return
-	}
-	probe := n.Quorum.Probe
-	if failOpen {
-		probe = n.Quorum.ProbeOrFailOpen
-	}
-	if quorum && !probe() {
-		http.Error(w, "no quorum: no leader of the system database can be reached", http.StatusServiceUnavailable)
-		return
-	}
-	fmt.Fprintln(w, "ready")
-}
 
 // whenReady answers for the time before the server has all that h needs, and after.
 func (n *Server) whenReady(h http.Handler) http.Handler {
@@ -147,10 +112,28 @@ func (n *Server) allCopies(w http.ResponseWriter, r *http.Request) {
 	out := []any{}
 	for _, d := range append(state.Sorted(), &catalog.Database{ID: local.SystemGroup, Name: local.SystemGroup}) {
 		if c, ok := n.clusterCopy(d.Name); ok && mayMonitor(r, d.Name) {
-			out = append(out, map[string]any{"databaseName": d.Name, "databaseUuid": d.ID, "databaseStatus": n.describeCopy(c, "healthy")})
+			voters := d.Voters
+			if c.group != nil {
+				voters = c.group.Voters()
+			}
+			out = append(out, map[string]any{
+				"databaseName": d.Name, "databaseUuid": d.ID, "databaseStatus": n.describeCopy(c, "healthy"),
+				"primaries": addressesOf(state, voters),
+			})
 		}
 	}
 	writeJSON(w, out)
+}
+
+// addressesOf tells `graticule health` where to find servers, under the column names of SHOW SERVERS.
+func addressesOf(state *catalog.State, servers []string) []map[string]string {
+	out := []map[string]string{}
+	for _, id := range servers {
+		if s := state.Servers[id]; s != nil {
+			out = append(out, map[string]string{"serverId": id, "httpAddress": s.HTTP, "httpsAddress": s.HTTPS})
+		}
+	}
+	return out
 }
 
 // clusterEndpoint answers the questions load balancers ask.

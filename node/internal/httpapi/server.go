@@ -6,9 +6,9 @@ import (
 
 	"graticule/catalog"
 	"graticule/console"
+	"graticule/internal/diagnosis"
 	"graticule/node/internal/auth"
 	"graticule/node/internal/consoleapi"
-	"graticule/node/internal/diagnostics"
 	"graticule/node/internal/local"
 	"graticule/node/internal/oidc"
 	"graticule/node/internal/peer"
@@ -39,7 +39,9 @@ type Deps struct {
 	ConsoleAPI     *consoleapi.Service
 	MetricsHandler func() http.Handler
 	Quorum         *readiness.Quorum
-	Diagnose       func(show func(setting string) bool) diagnostics.Report
+	Diagnose       func(*auth.Grants) diagnosis.Report
+	Votes          *readiness.Votes
+	Waiting        func() diagnosis.Waiting // of a server that is not ready
 	Security       *securitylog.Log
 	Config         Config
 }

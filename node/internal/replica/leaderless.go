@@ -3,6 +3,7 @@ package replica
 import (
 	"context"
 	"maps"
+	"slices"
 	"time"
 
 	"graticule/node/internal/local"
@@ -59,6 +60,9 @@ func (n *Set) watchLeaders(ctx context.Context) {
 		n.mu.Lock()
 		n.unled = unled
 		n.mu.Unlock()
+		if state, _ := n.Catalog.State(); n.Dropped.Load() || slices.Contains(state.DroppedServers, n.ID) {
+			continue // it hears of no leader because it is no longer a member
+		}
 		for _, name := range lost {
 			var away []string
 			for _, id := range groups[name].Members() {

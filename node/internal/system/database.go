@@ -20,6 +20,7 @@ type Database struct {
 	stopSystemFeed func()                          // ends the feed of the system database, on a server that is no member of its group
 	system         atomic.Pointer[consensus.Group] // nil on a secondary of the system database
 	feed           atomic.Pointer[stream.Receiver] // nil on a server that has always voted
+	forming        atomic.Bool
 
 	mu      sync.Mutex
 	pledged Pledge // before there is a cluster
@@ -62,3 +63,6 @@ type Config struct {
 	Tags                []string
 	Zone                string
 }
+
+// Forming reports whether the server is looking for a cluster to join, or for servers to bootstrap one with.
+func (n *Database) Forming() bool { return n.forming.Load() }

@@ -138,6 +138,8 @@ func (n *Database) form(ctx context.Context) (*Membership, error) {
 		m := Membership{Voters: []string{n.ID}}
 		return &m, n.writeMembership(m)
 	}
+	n.forming.Store(true)
+	defer n.forming.Store(false)
 	tick := time.NewTicker(200 * time.Millisecond) // founders may refuse for a moment; ask again
 	defer tick.Stop()
 	tell := time.NewTicker(local.DefaultPatience)

@@ -1,0 +1,99 @@
+package diagnosis
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// The thresholds are those of the Prometheus rules.
+const (
+	backupAgeMax  = 48 * time.Hour
+	lagSecondsMax = 10
+	archiveLagMax = 60 // seconds, also of a standby
+)
+
+func (f *findings) databases() {
+	led := map[string]bool{}
+	for _, row := range f.Tables["databases"] {
+		led[row.Text("name")] = led[row.Text("name")] || row["writer"] == true
+	}
+	for _, s := range f.Servers { // behind a partition the listing misses a leader that another server knows to be itself
+		for _, m := range s.Metrics {
+			led[m.Database] = led[m.Database] || m.Name == "is_leader" && m.Value == 1
+		}
+	}
+	for _, row := range f.Tables["databases"] {
+		name := row.Text("name")
+		if row.Text("requestedStatus") != "online" {
+			continue
+		}
+		if !led[name] && row.Text("access") != "read-only" {
+			remedy := "Restart its primaries or repair the network until a majority is connected; " +
+				"docs/recovery.md covers a lost majority."
+			f.add(critical(noLeader, remedy).of(name), "database %s has no leader and accepts no writes", name)
+		}
+		if status := row.Text("currentStatus"); status != "online" && status != "unknown" {
+			server := cmp.Or(f.row("servers", row.Text("serverID")).Text("name"), row.Text("address"))
+			f.add(warning(replicaFailed, replaceReplica).on(server).of(name), "database %s is %s on server %s", name, status, server)
+		}
+	}
+	for _, row := range f.Tables["survivability"] {
+		if name := row.Text("database"); row["satisfied"] == false {
+			remedy := "Restart the unavailable primaries, or enable a server in the zone or region that lacks one."
+			f.add(warning(survival, remedy).of(name), "database %s misses its survival goal: %s", name, row.Text("reason"))
+		}
+	}
+}
+
+const replaceReplica = "Read statusMessage in SHOW DATABASES; dbms.unquarantineDatabase replaces a damaged replica."
+
+func (f *findings) backups() {
+	newest, archived := map[string]time.Time{}, map[string]bool{}
+	for _, s := range f.Servers {
+		for _, m := range s.Metrics {
+			if at := time.Unix(int64(m.Value), 0); m.Name == "backup_timestamp_seconds" && at.After(newest[m.Database]) {
+				newest[m.Database] = at
+			}
+			archived[m.Database] = archived[m.Database] || m.Name == "archive_restorable" && m.Value == 1
+		}
+	}
+	// Servers forget backups when they restart, so their absence tells something only after all have run long enough.
+	known := !slices.ContainsFunc(f.Servers, func(s *Server) bool {
+		return s.Report.Started.IsZero() || f.Taken.Sub(s.Report.Started) < backupAgeMax
+	})
+	for _, row := range f.Tables["databases"] {
+		name := row.Text("name")
+		if row.Text("type") == "composite" { // it is in the backup of system
+			continue
+		}
+		at, reported := newest[name]
+		expected := known && name != system && !archived[name] && row.Text("type") != "replica"
+		if (reported || expected) && row.Text("requestedStatus") == "online" && f.Taken.Sub(at) > backupAgeMax {
+			f.add(warning(backupOld, "Run `graticule backup --all`, and schedule it or repair its job.").of(name),
+				"database %s has not been backed up for two days", name)
+		}
+	}
+}
+
+// replication looks at the secondaries, archives and standbys of one server.
+func (f *findings) replication(s *Server) {
+	for _, m := range s.Metrics {
+		add := func(p Problem, format string, args ...any) { f.add(p.on(s.Name).of(m.Database), format, args...) }
+		switch {
+		case (m.Name == "replication_lag_seconds" || m.Name == "replication_silence_seconds") && m.Value > lagSecondsMax:
+			add(warning(stale, "Check its network, CPU and disk; SHOW DATABASES says whether replication was paused."),
+				"the secondary of %s on server %s is stale", m.Database, s.Name)
+		case m.Name == "archive_failing" && m.Value == 1, m.Name == "archive_lag_seconds" && m.Value > archiveLagMax:
+			add(critical(archiveStuck, "Read the error in dbms.archive.status(), and repair the bucket, its credentials or "+
+				"the mount. Once the log passes db.archive.log_limit, the archive gets a gap."),
+				"the archive of database %s is not being written", m.Database)
+		case m.Name == "archive_gaps" && m.Value > 0:
+			add(warning(archiveGaps, "dbms.archive.status() lists what cannot be restored. "+
+				"A standby that meets a gap must be created anew."), "the archive of database %s has gaps", m.Database)
+		case m.Name == "standby_lag_seconds" && m.Value > archiveLagMax:
+			add(warning(standbyBehind, "Read the error in dbms.archive.standbys()."),
+				"the standby %s is behind its archive", m.Database)
+		}
+	}
+}
