@@ -32,7 +32,7 @@ func TestThePasswordGuardsAClusterWithoutSecret(t *testing.T) {
 	stranger.cfg.Password, stranger.cfg.Logger = "another password", own.logger()
 	c.start(stranger)
 	eventually(t, time.Minute, "the stranger is refused", func() bool { return own.has("does not trust this one") })
-	c.awaitReadiness(stranger, "not ready: waiting for a cluster to join, or for 2 servers to form one; it sees 1; "+
+	c.awaitReadiness(stranger, "not ready: waiting for a cluster to join, or for 3 servers to form one; it sees 1; "+
 		"another server has a different cluster secret")
 	if code, _ := c.backup(stranger, "/live", "", ""); code != http.StatusOK {
 		t.Errorf("/live while waiting for a cluster: %d", code)
