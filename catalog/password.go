@@ -127,6 +127,11 @@ func (v *Verifier) Verify(hash, password string) bool {
 	return true
 }
 
+// Remembers reports whether Verify has accepted the password before. It never waits for a hash to be computed.
+func (v *Verifier) Remembers(hash, password string) bool {
+	return hash != "" && v.knows(sha256.Sum256([]byte(hash+"\x00"+password)))
+}
+
 func (v *Verifier) knows(digest [32]byte) bool {
 	v.mu.Lock()
 	defer v.mu.Unlock()

@@ -135,6 +135,8 @@ func statusOf(e *status.Error) int {
 		return http.StatusBadGateway
 	case e.Code == "Neo.TransientError.Security.AuthProviderTimeout":
 		return http.StatusGatewayTimeout
+	case e.Code == "Neo.TransientError.Request.NoThreadsAvailable":
+		return http.StatusServiceUnavailable
 	case e.Code == status.Forbidden:
 		return http.StatusForbidden
 	case e.Code == status.DatabaseNotFound:

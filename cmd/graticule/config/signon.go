@@ -142,6 +142,7 @@ func oidcSettings(provider string) []setting {
 			words(func(c *p) *string { return &c.AuthFlow })},
 		{"params", "", "Published client parameters: client_id=…;response_type=code;scope=openid.",
 			words(func(c *p) *string { return &c.Params })},
+		{"client_id", "", "Published client id, unless params has one.", words(func(c *p) *string { return &c.ClientID })},
 		{"auth_params", "", "Published parameters for auth_endpoint alone.", words(func(c *p) *string { return &c.AuthParams })},
 		{"token_params", "", "Published parameters for token_endpoint alone.", words(func(c *p) *string { return &c.TokenParams })},
 		{"config", "", "Published client options; token_type_authentication=id_token makes the console send the ID token.",

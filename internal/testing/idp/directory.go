@@ -7,9 +7,11 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
+	"fmt"
 	"math/big"
 	"net"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -17,13 +19,15 @@ import (
 
 	ber "github.com/go-asn1-ber/asn1-ber"
 	"github.com/go-ldap/ldap/v3"
+	"golang.org/x/text/unicode/norm"
 )
 
 // Entry has the values of an entry's attributes, by their names in lower case. Its password is "userpassword".
 // One with a "ref" stands for a subtree on the server at that URL.
 type Entry map[string][]string
 
-// Directory is an LDAP server. Like a real one, it takes a bind with an empty password for an anonymous one.
+// Directory is an LDAP server. Like a real one, it takes a bind with an empty password for an anonymous one, and
+// ignores the case, the width and the outer spaces of names.
 type Directory struct {
 	Address, TLSAddress string
 	Certificate         Certificate
@@ -152,7 +156,7 @@ func (d *Directory) serve(c net.Conn, secure *tls.Config) {
 // within reports whether dn is base or, with subtree, below it.
 func within(dn, base string, subtree bool) bool {
 	name, err := ldap.ParseDN(dn)
-	top, other := ldap.ParseDN(base)
+	top, other := ldap.ParseDN(strings.ReplaceAll(norm.NFKC.String(base), `\ `, ""))
 	return err == nil && other == nil && (top.EqualFold(name) || subtree && top.AncestorOfFold(name))
 }
 
@@ -193,10 +197,11 @@ func (d *Directory) search(request *ber.Packet) (found []*ber.Packet) {
 		var attributes []*ber.Packet
 		for _, name := range request.Children[7].Children {
 			values := compound(ber.ClassUniversal, ber.TagSet)
-			for _, v := range e.values(name) {
+			answered, part := e.ranged(name.Data.String())
+			for _, v := range part {
 				values.AppendChild(text(v))
 			}
-			attributes = append(attributes, compound(ber.ClassUniversal, ber.TagSequence, text(name.Data.String()), values))
+			attributes = append(attributes, compound(ber.ClassUniversal, ber.TagSequence, text(answered), values))
 		}
 		list := compound(ber.ClassUniversal, ber.TagSequence, attributes...)
 		found = append(found, compound(ber.ClassApplication, ldap.ApplicationSearchResultEntry, text(dn), list))
@@ -205,6 +210,21 @@ func (d *Directory) search(request *ber.Packet) (found []*ber.Packet) {
 }
 
 func (e Entry) values(name *ber.Packet) []string { return e[strings.ToLower(name.Data.String())] }
+
+// RangeSize is how many values of an attribute one answer has, as in Active Directory.
+const RangeSize = 1500
+
+// ranged returns the values that were asked for, and the name under which they are sent.
+func (e Entry) ranged(asked string) (name string, values []string) {
+	name, bounds, _ := strings.Cut(asked, ";range=")
+	from, _ := strconv.Atoi(strings.TrimSuffix(bounds, "-*")) // 0 without a range
+	switch values = e[strings.ToLower(name)][from:]; {
+	case len(values) > RangeSize:
+		return fmt.Sprintf("%s;range=%d-%d", name, from, from+RangeSize-1), values[:RangeSize]
+	default:
+		return asked, values
+	}
+}
 
 func (e Entry) matches(filter *ber.Packet) bool {
 	switch filter.Tag {
@@ -217,7 +237,7 @@ func (e Entry) matches(filter *ber.Packet) bool {
 	case ldap.FilterSubstrings: // only a name that was not escaped leads here
 		return len(e.values(filter.Children[0])) > 0
 	case ldap.FilterEqualityMatch:
-		want := filter.Children[1].Data.String()
+		want := strings.TrimSpace(norm.NFKC.String(filter.Children[1].Data.String()))
 		return slices.ContainsFunc(e.values(filter.Children[0]), func(v string) bool { return strings.EqualFold(v, want) })
 	}
 	return false

@@ -32,6 +32,7 @@ const (
 type Client struct {
 	bolt.ConnInfo
 	Origin Origin
+	DN     string // of the directory's entry that has logged in
 	Parent []byte // the other server's span, unless Direct
 }
 

@@ -13,9 +13,11 @@ import (
 type Authenticator struct {
 	Deps
 
-	verify catalog.Verifier
-	locks  Lockout
-	grants sync.Map // what users may do, by name: *grants
+	verify  catalog.Verifier
+	locks   Lockout
+	pending pendingLogins
+	hashing chan struct{} // holds a token while a login hashes its password
+	grants  sync.Map      // what users may do, by name: *grants
 
 	providers     atomic.Pointer[providers]
 	reconfiguring sync.Mutex // serializes the writers of providers

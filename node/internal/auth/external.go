@@ -110,9 +110,13 @@ func (ps *providers) entryFor(p *Principal, u *catalog.User, dn string) *directo
 func (n *Authenticator) askDirectory(ctx context.Context, ps *providers, p *Principal) error {
 	x, entry := *p.External, *p.External.directory
 	u, err := ps.directory.Lookup(ctx, entry.name, entry.dn)
+	if err == nil && entry.loggedIn && entry.name == "" && u.Name != "" { // the search filter must still find the user
+		entry.name = u.Name
+		u, err = ps.directory.Lookup(ctx, entry.name, entry.dn)
+	}
 	if err != nil {
 		return err
-	} else if entry.loggedIn && u.DN == "" {
+	} else if entry.loggedIn && (u.DN == "" || u.Locked) {
 		return ldap.ErrRefused
 	}
 	n.noteAnswer(&x, u.DN, u.Expires)

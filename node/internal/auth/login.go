@@ -1,6 +1,7 @@
 package auth
 
 import (
+	"crypto/sha256"
 	"maps"
 	"sync"
 	"time"
@@ -14,18 +15,23 @@ const lockedMax = 10_000 // users and addresses whose failed logins are remember
 type Lockout struct {
 	limits lockoutLimits
 	mu     sync.Mutex
-	failed map[string]failures
+	failed map[lockoutKey]failures
 }
+
+// lockoutKey is a hash, so that what is kept does not grow with the names that strangers send.
+type lockoutKey [sha256.Size]byte
+
+func keyOf(guesser string) lockoutKey { return sha256.Sum256([]byte(guesser)) }
 
 type failures struct {
 	n    int
 	last time.Time
 }
 
-func (l *Lockout) locked(key string) bool {
+func (l *Lockout) locked(guesser string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	f := l.failed[key]
+	f := l.failed[keyOf(guesser)]
 	return l.enough(f) && time.Since(f.last) < l.limits.LockTime
 }
 
@@ -37,15 +43,16 @@ func (l *Lockout) enough(f failures) bool {
 // fail counts a failure. Only a good login begins anew (see reset): who was locked out
 // and guesses on has one guess in each lock time.
 // It tells whether that has locked them out, and only the first time.
-func (l *Lockout) fail(key string) (locked bool) {
+func (l *Lockout) fail(guesser string) (locked bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.failed == nil {
-		l.failed = map[string]failures{}
+		l.failed = map[lockoutKey]failures{}
 	}
 	if len(l.failed) >= lockedMax {
 		l.forget()
 	}
+	key := keyOf(guesser)
 	n := l.failed[key].n + 1
 	l.failed[key] = failures{n, time.Now()}
 	return n == l.limits.FailuresMax
@@ -54,23 +61,24 @@ func (l *Lockout) fail(key string) (locked bool) {
 // forget drops those whose time is over, and where that helps little others that
 // lock nobody out: a flood of names must not set a locked one free.
 func (l *Lockout) forget() {
-	maps.DeleteFunc(l.failed, func(_ string, f failures) bool { return time.Since(f.last) >= l.limits.LockTime })
+	maps.DeleteFunc(l.failed, func(_ lockoutKey, f failures) bool { return time.Since(f.last) >= l.limits.LockTime })
 	if len(l.failed) >= lockedMax/2 {
-		maps.DeleteFunc(l.failed, func(_ string, f failures) bool { return !l.enough(f) })
+		maps.DeleteFunc(l.failed, func(_ lockoutKey, f failures) bool { return !l.enough(f) })
 	}
 	if len(l.failed) >= lockedMax {
 		clear(l.failed)
 	}
 }
 
-func (l *Lockout) reset(key string) {
+func (l *Lockout) reset(guesser string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	delete(l.failed, key)
+	delete(l.failed, keyOf(guesser))
 }
 
 // Init applies the limits on failed logins.
 func (n *Authenticator) Init() {
+	n.hashing = make(chan struct{}, 1)
 	n.locks.limits = lockoutLimits{FailuresMax: n.Config.LoginsFailuresMax, LockTime: n.Config.LoginsLockTime}
 }
 

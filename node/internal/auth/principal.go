@@ -57,6 +57,17 @@ func (p *Principal) Account() string {
 	return p.ID
 }
 
+// DN returns the distinguished name of the directory's entry that has logged in, or "".
+func (p *Principal) DN() string {
+	if p.Provider != ProviderLDAP || p.External == nil {
+		return ""
+	}
+	if entry := p.External.directory; entry != nil && entry.dn != "" {
+		return entry.dn
+	}
+	return p.External.DN
+}
+
 // NameOf returns the user's name in an account.
 func NameOf(account string) string {
 	if _, name, external := strings.Cut(account, ":"); external {

@@ -92,7 +92,11 @@ func newProviders(s SignOn, old *providers) (*providers, error) {
 	case !p.authenticates(ProviderLDAP) && !s.LDAP.UseSystemAccount:
 		errs = append(errs, errors.New("dbms.security.ldap: authorization without authentication needs authorization.use_system_account"))
 	default:
-		if p.directory, err = ldap.New(s.LDAP, roots); err != nil {
+		if p.directory, err = ldap.New(s.LDAP, roots); err == nil && !p.authorizes(ProviderLDAP) {
+			s.LDAP.RoleMapping = "" // so that a login need not find groups that would be ignored
+			p.directory, err = ldap.New(s.LDAP, roots)
+		}
+		if err != nil {
 			errs = append(errs, fmt.Errorf("dbms.security.ldap: %w", err))
 		}
 	}

@@ -19,12 +19,17 @@ const (
 	AuthProviderTimeout = "Neo.TransientError.Security.AuthProviderTimeout"
 )
 
+// LoginsCrowded is the status code of a login that was given up to make room for others.
+const LoginsCrowded = "Neo.TransientError.Request.NoThreadsAvailable"
+
 var (
-	errCredentials = errors.New("invalid principal or credentials")
-	errLockedOut   = errors.New("too many failed attempts")
-	errSuspended   = errors.New("the user is suspended")
-	errNotLinked   = errors.New("no user is linked to the identity")
-	errNoIssuer    = errors.New("no OIDC provider is configured")
+	errCredentials    = errors.New("invalid principal or credentials")
+	errLockedOut      = errors.New("too many failed attempts")
+	errSuspended      = errors.New("the user is suspended")
+	errNotLinked      = errors.New("no user is linked to the identity")
+	errUnverified     = errors.New("the name is an email address that the provider has not verified")
+	errGroupsWithheld = errors.New("the provider has left out the user's groups, as Entra ID does when they are many")
+	errNoIssuer       = errors.New("no OIDC provider is configured")
 )
 
 // LoginError is a failed login. The client learns only what Unwrap returns; the fields are for the security log.
@@ -42,6 +47,10 @@ func (e *LoginError) Unwrap() error {
 	switch {
 	case errors.Is(e.Reason, errLockedOut):
 		return tooManyFailures()
+	case errors.Is(e.Reason, errCrowdedOut):
+		return status.New(LoginsCrowded, "51N38", "Too many logins are waiting. Try again.")
+	case errors.Is(e.Reason, errGroupsWithheld), errors.Is(e.Reason, errUnverified): // the token is valid, so its holder may know
+		return status.New(status.Unauthorized, "42NFF", "The client is unauthorized due to authentication failure: %v.", e.Reason)
 	case errors.Is(e.Reason, oidc.ErrExpired):
 		return tokenExpired()
 	case !errors.Is(e.Reason, oidc.ErrUnavailable) && !errors.Is(e.Reason, ldap.ErrUnavailable):
@@ -56,6 +65,15 @@ func tokenExpired() error { return status.New(TokenExpired, "42NFE", "Authorizat
 
 // LogInWithPassword checks the password of a user who connects from an address. Its error is a *LoginError.
 func (n *Authenticator) LogInWithPassword(ctx context.Context, name, password, client string) (Principal, error) {
+	if len(name) > ldap.NameMax && !n.hasPassword(name) {
+		return Principal{}, &LoginError{Name: name, Reason: errCredentials}
+	}
+	return n.attempt(ctx, len(name)+len(password), func(ctx context.Context) (Principal, error) {
+		return n.logInWithPassword(ctx, name, password, client)
+	})
+}
+
+func (n *Authenticator) logInWithPassword(ctx context.Context, name, password, client string) (Principal, error) {
 	host, _, err := net.SplitHostPort(client)
 	if err != nil {
 		host = client
@@ -100,7 +118,9 @@ func (n *Authenticator) checkPassword(ctx context.Context, ps *providers, name, 
 		u = &catalog.User{}
 	}
 	if u.Hash != "" || !directory { // an unknown name takes as long as a known one
-		switch valid := n.verify.Verify(u.Hash, password); {
+		switch valid, err := n.verifyPassword(ctx, u.Hash, password); {
+		case err != nil:
+			return who, false, err
 		case valid && u.Suspended:
 			return who, true, errSuspended
 		case valid:
@@ -111,12 +131,16 @@ func (n *Authenticator) checkPassword(ctx context.Context, ps *providers, name, 
 		}
 	}
 	entry, err := ps.directory.Authenticate(ctx, name, password)
-	who = login{provider: ProviderLDAP, name: name, subject: entry.DN, roles: entry.Roles, renew: entry.Expires}
+	who = login{provider: ProviderLDAP, name: entry.Name, subject: entry.DN, roles: entry.Roles, renew: entry.Expires}
 	return who, errors.Is(err, ldap.ErrRefused) || err != nil && u.Hash != "", err
 }
 
 // LogInWithToken checks a bearer token. Its error is a *LoginError.
 func (n *Authenticator) LogInWithToken(ctx context.Context, text string) (Principal, error) {
+	return n.attempt(ctx, len(text), func(ctx context.Context) (Principal, error) { return n.logInWithToken(ctx, text) })
+}
+
+func (n *Authenticator) logInWithToken(ctx context.Context, text string) (Principal, error) {
 	ps := n.providers.Load()
 	if len(ps.issuers) == 0 {
 		return Principal{}, &LoginError{Reason: errNoIssuer}
@@ -142,6 +166,9 @@ func (n *Authenticator) LogInWithToken(ctx context.Context, text string) (Princi
 		id, err := i.Verify(ctx, token)
 		if err == nil {
 			n.saveKeys(i)
+			if err := ps.checkIdentity(i.name, id); err != nil {
+				return Principal{}, &LoginError{id.Name, i.name, err}
+			}
 			return n.admit(ctx, ps, login{provider: i.name, name: id.Name, subject: id.Name, roles: id.Roles, expires: id.Expires})
 		}
 		if refusal.Provider == "" && !errors.Is(err, oidc.ErrForeign) {
@@ -149,4 +176,17 @@ func (n *Authenticator) LogInWithToken(ctx context.Context, text string) (Princi
 		}
 	}
 	return Principal{}, refusal
+}
+
+// checkIdentity refuses a valid token that says too little for what would be made of it.
+func (ps *providers) checkIdentity(provider string, id oidc.Identity) error {
+	findsEntry := !ps.authorizes(provider) && ps.authorizes(ProviderLDAP) // by this name
+	switch {
+	case id.GroupsWithheld && ps.authorizes(provider): // one of them could carry a DENY
+		return errGroupsWithheld
+	case id.Address == oidc.UnverifiedAddress && (ps.RequireLocalUser || findsEntry),
+		id.Address == oidc.UnknownAddress && ps.RequireLocalUser:
+		return errUnverified
+	}
+	return nil
 }

@@ -77,7 +77,7 @@ func principalOf(r *http.Request) (auth.Principal, bool) {
 
 func actorOf(r *http.Request) securitylog.Actor {
 	p, _ := principalOf(r)
-	client := activity.Client{ConnInfo: bolt.ConnInfo{ID: "http", Client: r.RemoteAddr}}
+	client := activity.Client{ConnInfo: bolt.ConnInfo{ID: "http", Client: r.RemoteAddr}, DN: p.DN()}
 	return client.Actor(r.Context(), p.Name, p.Provider)
 }
 

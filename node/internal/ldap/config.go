@@ -29,6 +29,7 @@ const (
 	// inChainRule is Active Directory's matching rule that follows nested groups by itself.
 	inChainRule = "1.2.840.113556.1.4.1941"
 	placeholder = "{0}"
+	anyEntry    = "(objectClass=*)"
 )
 
 // Config holds the settings dbms.security.ldap.* and dbms.security.auth_cache_*. Zero values mean Neo4j's defaults.
@@ -108,6 +109,19 @@ func (c Config) validate() error {
 }
 
 func (c Config) attributeFilter() string { return "(" + c.Attribute + "=" + placeholder + ")" }
+
+// userFilter finds a user by name.
+func (c Config) userFilter() string {
+	if c.SearchForAttribute {
+		return c.attributeFilter()
+	}
+	return c.UserSearchFilter
+}
+
+// bindsByDN reports whether the template gives the user's entry. Active Directory also binds {0}@example.com.
+func (c Config) bindsByDN() bool {
+	return !c.SearchForAttribute && strings.Contains(c.UserDNTemplate, "=")
+}
 
 func filterFor(template, value string) string {
 	return strings.ReplaceAll(template, placeholder, goldap.EscapeFilter(value))

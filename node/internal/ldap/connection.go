@@ -98,13 +98,12 @@ func (c *connection) bind(dn, password string) error {
 // search returns no entries for a base that does not exist or is hidden, and both a referral and an error for one that
 // is on another server.
 func (c *connection) search(q query) (entries []entry, referrals []referral, err error) {
-	request := goldap.NewSearchRequest(q.base, q.scope, goldap.NeverDerefAliases, groupsMax, 0, false, q.filter, q.attributes, nil)
-	request.EnforceSizeLimit = true
-	var result *goldap.SearchResult
-	err = c.within(c.timeout, func() (err error) {
-		result, err = c.ldap.Search(request)
-		return err
-	})
+	result, err := c.searchPages(q, nil)
+	if goldap.IsErrorWithCode(err, goldap.LDAPResultSizeLimitExceeded) { // not at first: some servers refuse pages
+		if result, err = c.searchPages(q, goldap.NewControlPaging(pageSize)); err != nil {
+			err = fmt.Errorf("the directory's size limit is too low for the account that searches, also in pages: %w", err)
+		}
+	}
 	if goldap.IsErrorWithCode(err, goldap.LDAPResultNoSuchObject) {
 		return nil, nil, nil
 	} else if err != nil {
@@ -120,4 +119,34 @@ func (c *connection) search(q query) (entries []entry, referrals []referral, err
 		referrals = append(referrals, referral{address, c.server, q.base})
 	}
 	return entries, referrals, nil
+}
+
+// pageSize is below the default limits of OpenLDAP and Active Directory.
+const pageSize = 250
+
+// searchPages returns a whole result or an error. paging is nil to ask for all at once.
+func (c *connection) searchPages(q query, paging *goldap.ControlPaging) (*goldap.SearchResult, error) {
+	all := &goldap.SearchResult{}
+	for {
+		request := goldap.NewSearchRequest(q.base, q.scope, goldap.NeverDerefAliases, groupsMax, 0, false, q.filter, q.attributes, nil)
+		if request.EnforceSizeLimit = true; paging != nil {
+			request.Controls = []goldap.Control{paging}
+		}
+		var page *goldap.SearchResult
+		if err := c.within(c.timeout, func() (err error) {
+			page, err = c.ldap.Search(request)
+			return err
+		}); err != nil {
+			return nil, err
+		}
+		all.Entries, all.Referrals = append(all.Entries, page.Entries...), append(all.Referrals, page.Referrals...)
+		next, _ := goldap.FindControl(page.Controls, goldap.ControlTypePaging).(*goldap.ControlPaging)
+		switch {
+		case len(all.Entries) > groupsMax:
+			return nil, fmt.Errorf("more than %d entries match", groupsMax)
+		case next == nil || len(next.Cookie) == 0:
+			return all, nil
+		}
+		paging = &goldap.ControlPaging{PagingSize: pageSize, Cookie: next.Cookie}
+	}
 }

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -19,7 +18,8 @@ const (
 	lookupTimeout  = 25 * time.Second // below the 30 s that Bolt allows for a login
 	connectionsMax = 64
 	groupsMax      = 5000 // of one user
-	nameMax        = 1024 // bytes
+	// NameMax is the most bytes that a user's name may have.
+	NameMax = 1024
 )
 
 var (
@@ -37,6 +37,7 @@ type Directory struct {
 	servers   []server
 	roots     *x509.CertPool
 	roles     rolemap.Map
+	naming    naming
 	cache     *cache
 	slots     chan struct{} // one for each open connection
 	preferred atomic.Int32  // index of the server to try first
@@ -44,7 +45,9 @@ type Directory struct {
 
 // User is what the directory says about someone.
 type User struct {
+	Name    string    // as the entry spells it
 	DN      string    // canonical
+	Locked  bool      // by failed logins; only Lookup says so
 	Roles   []string  // sorted
 	Expires time.Time // when the directory must be asked again; zero for never
 }
@@ -61,13 +64,16 @@ func New(cfg Config, roots *x509.CertPool) (*Directory, error) {
 		return nil, err
 	}
 	return &Directory{
-		cfg: cfg, servers: servers, roots: roots, roles: roles, cache: newCache(cfg), slots: make(chan struct{}, connectionsMax),
+		cfg: cfg, servers: servers, roots: roots, roles: roles, naming: namingOf(cfg.userFilter()),
+		cache: newCache(cfg), slots: make(chan struct{}, connectionsMax),
 	}, nil
 }
 
 // WithoutCache returns a Directory of the same servers that remembers nothing.
 func (d *Directory) WithoutCache() *Directory {
-	return &Directory{cfg: d.cfg, servers: d.servers, roots: d.roots, roles: d.roles, cache: newCache(d.cfg), slots: d.slots}
+	return &Directory{
+		cfg: d.cfg, servers: d.servers, roots: d.roots, roles: d.roles, naming: d.naming, cache: newCache(d.cfg), slots: d.slots,
+	}
 }
 
 // Searches reports whether Lookup works, which takes the system account.
@@ -84,55 +90,67 @@ func (d *Directory) AnswerExpiry() time.Time {
 // Authenticate checks a password.
 func (d *Directory) Authenticate(ctx context.Context, name, password string) (User, error) {
 	// Servers take a bind with an empty password for an anonymous one, and report success.
-	if password == "" || name == "" || len(name) > nameMax {
+	if password == "" || name == "" || len(name) > NameMax {
 		return User{}, ErrRefused
 	}
 	key := d.cache.key("password", name, password)
 	if u, ok := d.cache.get(key); ok && !d.cfg.NoPasswordCache {
 		return u, nil
 	}
-	return d.ask(ctx, key, func(c *connection) (string, *entry, error) { return d.logIn(c, name, password) })
+	return d.ask(ctx, key, func(c *connection) (account, error) { return d.logIn(c, name, password) })
 }
 
 // Lookup finds a user without a password, by the name or the canonical distinguished name. Given only one of them, a
-// user who does not exist has no roles. Given both, the name must still lead to that entry.
+// user who does not exist has no DN and no roles. Given both, the name must still lead to that entry. A disabled
+// account is refused.
 func (d *Directory) Lookup(ctx context.Context, name, dn string) (User, error) {
 	key := d.cache.key("lookup", name, dn)
 	if u, ok := d.cache.get(key); ok {
 		return u, nil
 	}
-	base, scope, filter := d.cfg.UserSearchBase, goldap.ScopeWholeSubtree, filterFor(d.cfg.UserSearchFilter, name)
-	if name == "" {
-		base, scope, filter = dn, goldap.ScopeBaseObject, "(objectClass=*)"
-	} else if d.cfg.SearchForAttribute {
-		filter = filterFor(d.cfg.attributeFilter(), name)
-	}
-	return d.ask(ctx, key, func(c *connection) (string, *entry, error) {
+	return d.ask(ctx, key, func(c *connection) (account, error) {
 		if err := d.bindSystem(c); err != nil {
-			return "", nil, err
+			return account{}, err
 		}
-		both := name != "" && dn != ""
-		switch e, err := d.findOne(c, base, scope, filter); {
-		case errors.Is(err, errUnknownUser) && !both:
-			return "", nil, nil
-		case err != nil:
-			return "", nil, err
-		case both && CanonicalDN(e.DN) != dn:
-			return "", nil, errUnknownUser
-		default:
-			return e.DN, e, nil
+		e, err := d.find(c, name, dn)
+		if errors.Is(err, errUnknownUser) && (name == "" || dn == "") {
+			return account{}, nil
+		} else if err != nil {
+			return account{}, err
 		}
+		a := account{name: name, dn: e.DN, entry: e}
+		var disabled bool
+		if disabled, a.locked = lockOf(e.Entry, time.Now()); disabled {
+			return account{}, fmt.Errorf("%w: the account is disabled", ErrRefused)
+		}
+		if name == "" {
+			a.name, err = d.nameOf(c, a, "")
+		}
+		return a, err
 	})
 }
 
+func (d *Directory) find(c *connection, name, dn string) (*entry, error) {
+	if name == "" {
+		return one(d.findByDN(c, dn))
+	}
+	entries, err := d.findByName(c, name)
+	if dn == "" || err != nil {
+		return one(entries, err)
+	}
+	if e := withDN(entries, dn); e != nil {
+		return e, nil
+	}
+	return nil, errUnknownUser
+}
+
 // ask completes and caches the user whom find returns. find leaves the connection bound as whoever may search.
-func (d *Directory) ask(ctx context.Context, key cacheKey, find func(*connection) (string, *entry, error)) (User, error) {
-	var dn string
+func (d *Directory) ask(ctx context.Context, key cacheKey, find func(*connection) (account, error)) (User, error) {
+	var a account
 	var groups []string
 	err := d.withConnection(ctx, func(c *connection) (err error) {
-		var e *entry
-		if dn, e, err = find(c); err == nil {
-			groups, err = d.groupsOf(c, dn, e)
+		if a, err = find(c); err == nil {
+			groups, err = d.groupsOf(c, a.entry)
 		}
 		return err
 	})
@@ -144,7 +162,7 @@ func (d *Directory) ask(ctx context.Context, key cacheKey, find func(*connection
 	case permitted != "" && !slices.Contains(groups, CanonicalDN(permitted)):
 		return User{}, fmt.Errorf("%w: not a member of the access permitted group", ErrRefused)
 	}
-	return d.cache.put(key, User{DN: CanonicalDN(dn), Roles: d.roles.Roles(groups)}), nil
+	return d.cache.put(key, User{Name: a.name, DN: CanonicalDN(a.dn), Roles: d.roles.Roles(groups), Locked: a.locked}), nil
 }
 
 func (d *Directory) withConnection(ctx context.Context, use func(*connection) error) error {
@@ -166,37 +184,6 @@ func (d *Directory) withConnection(ctx context.Context, use func(*connection) er
 		d.preferred.CompareAndSwap(used, (used+1)%int32(len(d.servers)))
 	}
 	return err
-}
-
-// logIn binds as the user. The entry is nil if the search for groups does not find it.
-func (d *Directory) logIn(c *connection, name, password string) (dn string, e *entry, err error) {
-	dn = strings.ReplaceAll(d.cfg.UserDNTemplate, placeholder, goldap.EscapeDN(name))
-	if d.cfg.SearchForAttribute {
-		if err := d.bindSystem(c); err != nil {
-			return "", nil, err
-		}
-		e, err = d.findOne(c, d.cfg.UserSearchBase, goldap.ScopeWholeSubtree, filterFor(d.cfg.attributeFilter(), name))
-		if err != nil {
-			return "", nil, err
-		}
-		dn = e.DN
-	}
-	if err := d.bindUser(c, e, dn, password); refusesUser(err) {
-		return "", nil, ErrRefused
-	} else if err != nil {
-		return "", nil, fmt.Errorf("bind as the user: %w", err)
-	}
-	if d.cfg.UseSystemAccount {
-		if err := d.bindSystem(c); err != nil {
-			return "", nil, err
-		}
-	}
-	if e == nil {
-		if e, err = d.findBound(c, name, dn); e != nil {
-			dn = e.DN
-		}
-	}
-	return dn, e, err
 }
 
 // bindUser binds at the server that holds the user's entry, if a search has found that.
@@ -222,73 +209,4 @@ func (d *Directory) bindSystem(c *connection) error {
 		return fmt.Errorf("bind as the system account: %w", err)
 	}
 	return nil
-}
-
-// findBound returns the entry of the user who has bound, and never that of a namesake elsewhere in the tree.
-func (d *Directory) findBound(c *connection, name, bound string) (*entry, error) {
-	filter := filterFor(d.cfg.UserSearchFilter, name)
-	entries, err := d.search(c, query{d.cfg.UserSearchBase, goldap.ScopeWholeSubtree, filter, fields(d.cfg.GroupAttributes)})
-	if !strings.Contains(d.cfg.UserDNTemplate, "=") && len(entries) == 1 { // Active Directory binds {0}@example.com
-		return &entries[0], nil
-	}
-	for _, e := range entries {
-		if CanonicalDN(e.DN) == CanonicalDN(bound) {
-			return &e, nil
-		}
-	}
-	return nil, err
-}
-
-func (d *Directory) findOne(c *connection, base string, scope int, filter string) (*entry, error) {
-	switch entries, err := d.search(c, query{base, scope, filter, fields(d.cfg.GroupAttributes)}); {
-	case err != nil:
-		return nil, err
-	case len(entries) == 0:
-		return nil, errUnknownUser
-	case len(entries) > 1:
-		return nil, fmt.Errorf("%w: several entries have the name", ErrRefused)
-	default:
-		return &entries[0], nil
-	}
-}
-
-// groupsOf returns the canonical names of a user's groups.
-func (d *Directory) groupsOf(c *connection, dn string, e *entry) (groups []string, err error) {
-	if e == nil {
-		return nil, nil
-	}
-	seen, pending := map[string]bool{}, []string{dn}
-	add := func(group string) {
-		if key := CanonicalDN(group); !seen[key] {
-			seen[key], groups = true, append(groups, key)
-			if !strings.Contains(d.cfg.NestedGroupsFilter, inChainRule) {
-				pending = append(pending, group)
-			}
-		}
-	}
-	for _, attribute := range fields(d.cfg.GroupAttributes) {
-		for _, group := range e.GetEqualFoldAttributeValues(attribute) {
-			add(group)
-		}
-	}
-	for d.cfg.NestedGroups && len(pending) > 0 {
-		if len(groups) > groupsMax {
-			return nil, fmt.Errorf("the user is in more than %d groups", groupsMax)
-		}
-		const membersPerSearch = 50
-		members := pending[:min(len(pending), membersPerSearch)]
-		pending = pending[len(members):]
-		filter := "(|"
-		for _, member := range members {
-			filter += filterFor(d.cfg.NestedGroupsFilter, member)
-		}
-		found, err := d.search(c, query{d.cfg.UserSearchBase, goldap.ScopeWholeSubtree, filter + ")", []string{"1.1"}}) // no attributes
-		if err != nil {
-			return nil, err
-		}
-		for _, group := range found {
-			add(group.DN)
-		}
-	}
-	return groups, nil
 }

@@ -25,6 +25,7 @@ type Config struct {
 
 	// These are published for clients. All but AuthFlow have the form "key=value;key=value".
 	AuthFlow, Params, AuthParams, TokenParams, ClientConfig string
+	ClientID                                                string // published as client_id of Params, unless that has one
 }
 
 func (c Config) validate() error {

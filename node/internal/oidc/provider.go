@@ -16,6 +16,7 @@ import (
 
 	"github.com/go-jose/go-jose/v4"
 
+	"graticule/internal/safeurl"
 	"graticule/node/internal/rolemap"
 )
 
@@ -145,7 +146,7 @@ func (p *Provider) fetch(ctx context.Context) error {
 		return err
 	}
 	if set.Keys == nil {
-		return fmt.Errorf("%s is not a JSON Web Key Set", next.JWKS)
+		return fmt.Errorf("%s is not a JSON Web Key Set", safeurl.Text(next.JWKS))
 	}
 	for _, raw := range set.Keys {
 		var key jose.JSONWebKey // a set may hold keys of types that are unknown here
@@ -163,7 +164,7 @@ func (p *Provider) discover(ctx context.Context) (found endpoints, err error) {
 		return found, err
 	}
 	if found = p.cfg.endpoints(found); found.Issuer == "" || found.JWKS == "" {
-		return found, fmt.Errorf("%s lacks issuer or jwks_uri", p.cfg.DiscoveryURI)
+		return found, fmt.Errorf("%s lacks issuer or jwks_uri", safeurl.Text(p.cfg.DiscoveryURI))
 	}
 	return found, found.validate()
 }
@@ -172,8 +173,9 @@ var errDenied = errors.New("access is denied")
 
 func (p *Provider) get(ctx context.Context, address, token string, out any) error {
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
+	address = safeurl.Text(address) // for errors
 	if err != nil {
-		return err
+		return fmt.Errorf("get %s: %w", address, safeurl.Cause(err))
 	}
 	r.Header.Set("Accept", "application/json")
 	if token != "" {
@@ -181,7 +183,7 @@ func (p *Provider) get(ctx context.Context, address, token string, out any) erro
 	}
 	response, err := p.client.Do(r)
 	if err != nil {
-		return err
+		return fmt.Errorf("get %s: %w", address, safeurl.Cause(err))
 	}
 	defer response.Body.Close()
 	switch response.StatusCode {
@@ -219,6 +221,9 @@ func (p *Provider) Listing() Listing {
 		AuthEndpoint: known.Auth, TokenEndpoint: known.Token, DiscoveryURI: p.cfg.DiscoveryURI,
 	}
 	l.Params, _ = pairs(p.cfg.Params) // New has checked them
+	if id := cmp.Or(l.Params["client_id"], p.cfg.ClientID); id != "" {
+		l.Params["client_id"] = id
+	}
 	l.AuthParams, _ = pairs(p.cfg.AuthParams)
 	l.TokenParams, _ = pairs(p.cfg.TokenParams)
 	l.Config, _ = pairs(p.cfg.ClientConfig)

@@ -49,6 +49,9 @@ func Parse(text string) (*Token, error) {
 	if len(text) > TokenMax {
 		return nil, fmt.Errorf("%w: longer than %d bytes", ErrInvalid, TokenMax)
 	}
+	if err := checkShape(text); err != nil {
+		return nil, err
+	}
 	signed, err := jose.ParseSignedCompact(text, algorithms)
 	if _, is := errors.AsType[*jose.ErrUnexpectedSignatureAlgorithm](err); is {
 		return nil, fmt.Errorf("%w: the signature algorithm is not allowed", ErrInvalid)
@@ -65,8 +68,11 @@ func Parse(text string) (*Token, error) {
 // Identity is what a verified token says.
 type Identity struct {
 	Name    string
+	Address Address
 	Roles   []string // sorted
-	Expires time.Time
+	// GroupsWithheld means that the user has groups which the provider has not named, so Roles is incomplete.
+	GroupsWithheld bool
+	Expires        time.Time
 }
 
 // Discovered reports whether the provider's issuer is known, so that it recognizes foreign tokens without a fetch.
@@ -75,6 +81,9 @@ func (p *Provider) Discovered() bool { return p.known.Load().Issuer != "" }
 // Verify checks a token. With ErrExpired it also returns the name, if the token has it.
 func (p *Provider) Verify(ctx context.Context, t *Token) (Identity, error) {
 	if err := p.checkOrigin(ctx, t); err != nil {
+		return Identity{}, err
+	}
+	if err := t.checkPurpose(); err != nil {
 		return Identity{}, err
 	}
 	nameClaim, now := cmp.Or(p.cfg.UsernameClaim, "sub"), time.Now()
@@ -90,13 +99,14 @@ func (p *Provider) Verify(ctx context.Context, t *Token) (Identity, error) {
 		return Identity{Name: id.Name}, ErrExpired
 	}
 	groups := t.claims
+	id.Address = t.claims.addressOf(nameClaim)
 	if p.cfg.usesUserInfo() {
 		info, err := p.userInfo(ctx, t)
 		if err != nil {
 			return Identity{}, err
 		}
 		if p.cfg.UsernameFromUserInfo {
-			id.Name = info.text(nameClaim)
+			id.Name, id.Address = info.text(nameClaim), info.addressOf(nameClaim)
 		}
 		if p.cfg.GroupsFromUserInfo {
 			groups = info
@@ -109,6 +119,7 @@ func (p *Provider) Verify(ctx context.Context, t *Token) (Identity, error) {
 	if !ok { // ignoring it could drop a role with a DENY
 		return Identity{}, fmt.Errorf("%w: the claim %q is not a string or a list of strings", ErrInvalid, p.cfg.GroupsClaim)
 	}
+	id.GroupsWithheld = groups.withholds(p.cfg.GroupsClaim) || len(names) == 0 && t.claims.withholds(p.cfg.GroupsClaim)
 	if len(p.roles) > 0 {
 		id.Roles = p.roles.Roles(names)
 	} else {

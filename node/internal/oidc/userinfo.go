@@ -51,6 +51,12 @@ func (p *Provider) userInfo(ctx context.Context, t *Token) (claims, error) {
 	return info, nil
 }
 
+// isAbout reports whether the subject of the user info is the token's. In Okta's access tokens "sub" is the login, and
+// "uid" the id that the user info has.
+func (t *Token) isAbout(subject string) bool {
+	return subject == t.registered.Subject || subject != "" && subject == t.claims.text("uid")
+}
+
 func (p *Provider) fetchUserInfo(ctx context.Context, t *Token) (info claims, err error) {
 	address := p.known.Load().UserInfo
 	if address == "" {
@@ -63,7 +69,7 @@ func (p *Provider) fetchUserInfo(ctx context.Context, t *Token) (info claims, er
 		return nil, fmt.Errorf("%w: the user info endpoint refuses it", ErrInvalid)
 	case err != nil:
 		return nil, fmt.Errorf("%w: %w", ErrUnavailable, err)
-	case info.text("sub") != t.registered.Subject:
+	case !t.isAbout(info.text("sub")):
 		return nil, fmt.Errorf("%w: the user info is about another subject", ErrInvalid)
 	}
 	return info, nil

@@ -2,6 +2,7 @@ package rolemap
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -9,46 +10,86 @@ import (
 // Map holds the roles of each group.
 type Map map[string][]string
 
-// Parse reads "group=role,role;group=role". A group in quotes may contain semicolons. canonical gives the form in
-// which groups are compared.
+// Parse reads "group,group=role,role;group=role". A group in quotes may contain commas and semicolons. canonical gives
+// the form in which groups are compared.
 func Parse(text string, canonical func(group string) string) (Map, error) {
 	m := Map{}
 	for text = strings.TrimLeft(text, "; \t\r\n"); text != ""; text = strings.TrimLeft(text, "; \t\r\n") {
-		group, roles, rest, err := cutEntry(text)
+		groups, roles, rest, err := cutEntry(text)
 		if err != nil {
 			return nil, err
 		}
-		key := canonical(group)
+		var names []string
 		for role := range strings.SplitSeq(roles, ",") {
 			if role = strings.TrimSpace(role); role != "" {
-				m[key] = append(m[key], role)
+				names = append(names, role)
 			}
 		}
-		if _, listed := m[key]; !listed {
-			m[key] = nil // a mapping without roles is still a mapping
+		for _, group := range groups {
+			key := canonical(group)
+			m[key] = append(m[key], names...) // a mapping without roles is still a mapping
 		}
 		text = rest
 	}
 	return m, nil
 }
 
-func cutEntry(text string) (group, roles, rest string, err error) {
-	entry, rest, _ := strings.Cut(text, ";")
-	ok := false
-	if quote := text[:1]; quote == `"` || quote == `'` {
-		var closed bool
-		if group, rest, closed = strings.Cut(text[1:], quote); !closed {
-			return "", "", "", fmt.Errorf("the quote in %q is not closed", entry)
+// cutEntry returns the groups and the roles of the first entry.
+func cutEntry(text string) (groups []string, roles, rest string, err error) {
+	entry, _, _ := strings.Cut(text, ";")
+	malformed := fmt.Errorf("%q is not of the form group,group=role,role", entry)
+	for {
+		text = strings.TrimSpace(text)
+		quote := text[:min(len(text), 1)]
+		if quote == `"` || quote == `'` {
+			group, after, closed := strings.Cut(text[1:], quote)
+			if !closed {
+				return nil, "", "", fmt.Errorf("the quote in %q is not closed", entry)
+			}
+			groups, text = append(groups, group), strings.TrimSpace(after)
+		} else {
+			end := endOfUnquoted(text)
+			groups, text = append(groups, unquoted(strings.TrimSpace(text[:end]))...), text[end:]
 		}
-		roles, rest, _ = strings.Cut(rest, ";")
-		roles, ok = strings.CutPrefix(strings.TrimSpace(roles), "=")
-	} else if at := strings.LastIndexByte(entry, '='); at >= 0 { // a distinguished name has equals signs of its own
-		group, roles, ok = strings.TrimSpace(entry[:at]), entry[at+1:], true
+		var more bool
+		if text, more = strings.CutPrefix(text, ","); !more {
+			break
+		}
 	}
-	if !ok || group == "" || strings.Contains(roles, "=") {
-		return "", "", "", fmt.Errorf("%q is not of the form group=role,role", entry)
+	roles, rest, _ = strings.Cut(text, ";")
+	roles, ok := strings.CutPrefix(roles, "=")
+	if !ok || slices.Contains(groups, "") || strings.Contains(roles, "=") {
+		return nil, "", "", malformed
 	}
-	return group, roles, rest, nil
+	return groups, roles, rest, nil
+}
+
+var quotedNext = regexp.MustCompile(`,\s*["']`)
+
+// endOfUnquoted returns where a quoted group follows, or else the roles. A distinguished name has equals signs of its own.
+func endOfUnquoted(text string) int {
+	entry, _, _ := strings.Cut(text, ";")
+	if at := quotedNext.FindStringIndex(entry); at != nil {
+		return at[0]
+	}
+	return max(strings.LastIndexByte(entry, '='), 0)
+}
+
+// unquoted returns the groups in a list. The list counts as a group too, because a name may have commas. Those of a
+// distinguished name separate two groups only where its domain has ended.
+func unquoted(list string) []string {
+	groups, parts := []string{list}, strings.Split(list, ",")
+	isDomain := func(part string) bool { return strings.HasPrefix(strings.ToLower(strings.TrimSpace(part)), "dc=") }
+	from := 0
+	for i := 1; i <= len(parts); i++ {
+		if i == len(parts) || !strings.Contains(list, "=") || isDomain(parts[i-1]) && !isDomain(parts[i]) {
+			if group := strings.TrimSpace(strings.Join(parts[from:i], ",")); group != "" && group != list {
+				groups = append(groups, group)
+			}
+			from = i
+		}
+	}
+	return groups
 }
 
 // Roles returns the sorted roles of groups, which are in canonical form.

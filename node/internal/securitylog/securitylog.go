@@ -3,6 +3,7 @@ package securitylog
 import (
 	"context"
 	"log/slog"
+	"math"
 	"strings"
 	"sync"
 	"time"
@@ -42,6 +43,7 @@ type Actor struct {
 	User         string // who logged in, or tried to
 	Impersonated string
 	Provider     string
+	DN           string // of the directory's entry
 	Client       string // address
 	Source       string // protocol and connection
 	TraceID      string
@@ -101,7 +103,11 @@ func (l *Log) Record(e Event) {
 	if e.Outcome == Failure {
 		level = slog.LevelError
 	}
-	r := slog.NewRecord(time.Now(), level, clean(e.Message, messageMax), 0)
+	textMax := messageMax
+	if e.Kind == Command { // its writer bounds each value; a cut here would let padding hide the rest
+		textMax = math.MaxInt
+	}
+	r := slog.NewRecord(time.Now(), level, clean(e.Message, textMax), 0)
 	executing := e.Impersonated
 	if executing == "" {
 		executing = e.User
@@ -112,8 +118,8 @@ func (l *Log) Record(e Event) {
 	}{
 		{"type", "security", nameMax}, {"event", e.Kind, nameMax}, {"outcome", e.Outcome, nameMax},
 		{"authenticatedUser", e.User, nameMax}, {"executingUser", executing, nameMax}, {"provider", e.Provider, nameMax},
-		{"client", e.Client, nameMax}, {"source", e.Source, nameMax}, {"database", e.Database, nameMax},
-		{"parameters", e.Parameters, messageMax}, {"code", e.Code, nameMax}, {"reason", e.Reason, messageMax},
+		{"dn", e.DN, messageMax}, {"client", e.Client, nameMax}, {"source", e.Source, nameMax}, {"database", e.Database, nameMax},
+		{"parameters", e.Parameters, textMax}, {"code", e.Code, nameMax}, {"reason", e.Reason, messageMax},
 		{"trace_id", e.TraceID, nameMax},
 	} {
 		if f.value != "" {

@@ -29,7 +29,7 @@ func (s *session) Logon(ctx context.Context, a bolt.Auth) error {
 }
 
 func (s *session) setPrincipal(p auth.Principal) {
-	s.principal, s.acting = p, ""
+	s.principal, s.acting, s.client.DN = p, "", p.DN()
 	s.account.Store(new(p.Account()))
 }
 
