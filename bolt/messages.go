@@ -35,7 +35,10 @@ func (c *conn) handle(parent context.Context, msg []byte) {
 	}
 	ctx := c.ctx
 	if why := c.refused.Load(); tag == msgRefused && why != nil {
-		c.failure(*why)
+		before := c.state
+		if c.failure(*why); before <= stateAuthentication {
+			c.state = stateDefunct
+		}
 		return
 	}
 	if !c.allowed(tag) {
@@ -55,7 +58,9 @@ func (c *conn) handle(parent context.Context, msg []byte) {
 		err = c.hello(ctx, d)
 	case msgLogon:
 		if m := d.Map(); d.Err == nil {
-			err = c.logon(ctx, c.auth(m))
+			if err = checkLoginSize(m); err == nil {
+				err = c.logon(ctx, c.auth(m))
+			}
 		}
 	case msgLogoff:
 		if err = c.session.Logoff(ctx); err == nil {
@@ -180,6 +185,9 @@ func (c *conn) hello(ctx context.Context, d *packstream.Decoder) error {
 	d.In("extra")
 	if d.Err != nil {
 		return nil // handle reports it
+	}
+	if err := checkLoginSize(m); err != nil {
+		return err
 	}
 	switch agent, _ := m.Get("user_agent"); agent.Kind() {
 	case graph.KindString:
