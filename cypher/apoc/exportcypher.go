@@ -276,7 +276,8 @@ func (w *script) add(e *exported, text string, fields []string) error {
 func (w *script) unwind(text string) {
 	rows := "[" + strings.Join(w.pending[text], ", ") + "]"
 	delete(w.pending, text)
-	if w.optimization == "UNWIND_BATCH_PARAMS" && !w.literals.cypher25 {
+	// A command of the shell ends with its line, and a key in backticks may hold a line break.
+	if w.optimization == "UNWIND_BATCH_PARAMS" && !w.literals.cypher25 && !strings.ContainsAny(rows, "\r\n") {
 		w.print(":param rows => ", rows, "\n")
 		rows = "$rows"
 	}

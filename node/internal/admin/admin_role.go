@@ -210,6 +210,11 @@ func (a *administration) grantPrivilege(cmd *ast.GrantPrivilege) (outcome, error
 	}
 	// Of what is on nodes and on relationships one command tells.
 	notes = slices.CompactFunc(notes, func(a, b status.Notification) bool { return a.Title == b.Title })
+	for _, t := range cmd.Graphs {
+		if a.isComposite(t) && cmd.Verb != "REVOKE" && len(ps) > 0 && ps[0].Segment != "database" && !strings.HasPrefix(ps[0].Segment, "USER(") {
+			notes = append(notes, notice.CompositeHasNoGraph(a.name(t)))
+		}
+	}
 	if len(c.PutRoles) == 0 {
 		return outcome{notes: notes}, nil
 	}
