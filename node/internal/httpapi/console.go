@@ -1,10 +1,13 @@
 package httpapi
 
 import (
+	"fmt"
 	"net/http"
 	"net/url"
 
 	"graticule/node/internal/auth"
+	"graticule/node/internal/failure"
+	"graticule/node/internal/securitylog"
 )
 
 // consoleRoutes serve the web console. Its API filters every answer by the user's privileges.
@@ -21,7 +24,7 @@ func (n *Server) consoleRoutes() []httpRoute {
 		{"GET /console/api/round-trips", n.users(mayShowServers), api.Handler(api.RoundTrips)},
 		{"GET /console/api/history", users, api.Handler(api.History)},
 		{"GET /console/api/problems", n.users(mayDiagnose), api.Handler(api.Problems(n.systemRows))},
-		{"POST /console/api/terminate", users, api.Handler(api.Terminate)},
+		{"POST /console/api/terminate", users, n.terminate},
 	}
 }
 
@@ -31,4 +34,23 @@ func mayShowServers(g *auth.Grants, _ *http.Request) error { return g.DBMS("show
 func (n *Server) serveQuery(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Graticule-Server", url.PathEscape(n.Name()))
 	n.Query.ServeHTTP(w, r)
+}
+
+// terminate ends a transaction for the console, and records that as the command would be.
+func (n *Server) terminate(w http.ResponseWriter, r *http.Request) {
+	n.ConsoleAPI.Handler(func(r *http.Request, g *auth.Grants) (any, error) {
+		answer, err := n.ConsoleAPI.Terminate(r, g)
+		query := r.URL.Query()
+		e := securitylog.Event{
+			Actor: actorOf(r), Kind: securitylog.Command, Outcome: securitylog.Success,
+			Message: fmt.Sprintf("TERMINATE TRANSACTION %.200q // in the console, on server %.200q", query.Get("id"), query.Get("server")),
+		}
+		if err != nil {
+			e.Outcome, e.Code = securitylog.Failure, failure.Of(err).Code
+		} else if done, _ := answer.(map[string]bool); !done["terminated"] {
+			e.Outcome, e.Reason = securitylog.Failure, "there is no such transaction that the user may end"
+		}
+		n.Security.Record(e)
+		return answer, err
+	})(w, r)
 }

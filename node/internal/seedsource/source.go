@@ -19,6 +19,7 @@ import (
 	"graticule/internal/host"
 	"graticule/internal/idle"
 	"graticule/internal/netblock"
+	"graticule/internal/safeurl"
 )
 
 // IdleTimeout is how long a source may be silent. A server that is asked for a backup may first wait a minute for its
@@ -83,7 +84,7 @@ func (o Opener) HTTP(ctx context.Context, u *url.URL) (io.ReadCloser, error) {
 	}
 	resp, err := (&http.Client{Transport: o.transport()}).Do(req)
 	if err != nil {
-		return nil, errors.Unwrap(err) // always a *url.Error
+		return nil, safeurl.Cause(err)
 	}
 	if resp.StatusCode != http.StatusOK {
 		_ = resp.Body.Close()
