@@ -16,6 +16,7 @@ import (
 	"github.com/coder/websocket"
 
 	"graticule/graph"
+	"graticule/internal/testing/testseed"
 )
 
 // long plays more of what is random.
@@ -123,8 +124,7 @@ func TestSlowConnectionsEnd(t *testing.T) {
 
 // Random bytes, at each stage of a connection, over TCP and WebSocket.
 func TestRandomBytesAtEachStage(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	rng := rand.New(rand.NewPCG(seed, 0))
 	addr := serveWith(t, Config{HandshakeTimeout: 200 * time.Millisecond, LoginTimeout: 400 * time.Millisecond})
 	noise := func() []byte {

@@ -7,18 +7,17 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"graticule/cypher/cyphertest"
 	"graticule/cypher/fn"
 	"graticule/graph"
+	"graticule/internal/testing/testseed"
 )
 
 // TestChunksGiveWhatRowsGive compares plans that compute on chunks with the
 // same plans row by row, which profiled runs use, on a graph that changes.
 func TestChunksGiveWhatRowsGive(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	r := rand.New(rand.NewPCG(seed, 1))
 	d := newDatabase(t)
 	value := func() string {
@@ -94,8 +93,7 @@ func texts(res *cyphertest.Result) []string {
 // ORDER BY with LIMIT gives the beginning of what it gives without, however the
 // rows come and whatever is sorted by.
 func TestTheBestRowsAreTheFirstOfAll(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Log("seed", seed)
+	seed := testseed.For(t)
 	r := rand.New(rand.NewPCG(seed, 3))
 	d := newDatabase(t)
 	var list []graph.Value
@@ -150,8 +148,7 @@ func TestTheBestRowsAreTheFirstOfAll(t *testing.T) {
 // TestJoinsByValueGiveWhatScansGive compares equalities that a table of nodes answers
 // with the same of lists of one element, which none does.
 func TestJoinsByValueGiveWhatScansGive(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	r := rand.New(rand.NewPCG(seed, 3))
 	d := newDatabase(t)
 	run := func(query string) []string {
@@ -242,8 +239,7 @@ func (c computing) condition(depth int, names ...string) string {
 // TestComputedChunksGiveWhatRowsGive compares rows of lists that are computed in
 // chunks with the same row by row, errors included.
 func TestComputedChunksGiveWhatRowsGive(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	c := computing{rand.New(rand.NewPCG(seed, 2))}
 	d := newDatabase(t)
 	failed, compared := 0, 0

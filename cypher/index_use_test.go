@@ -7,17 +7,16 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"graticule/cypher"
 	"graticule/cypher/fn"
+	"graticule/internal/testing/testseed"
 )
 
 // TestIndexesChangeNoAnswer asks the same of a graph before and after it has
 // indexes, and while it changes.
 func TestIndexesChangeNoAnswer(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	r := rand.New(rand.NewPCG(seed, 2))
 	plain, indexed := newDatabase(t), newDatabase(t)
 	both := func(query string) {
@@ -109,8 +108,7 @@ func TestIndexesChangeNoAnswer(t *testing.T) {
 
 // TestIndexOrderIsThatOfOrderBy compares rows that an index gives in order with sorted ones.
 func TestIndexOrderIsThatOfOrderBy(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	r := rand.New(rand.NewPCG(seed, 3))
 	kinds := map[string][]string{
 		"i": {"1", "2", "3", "-7", "9223372036854775807", "0"}, "f": {"1", "1.5", "-0.0", "0", "0.0/0.0", "1.0/0.0", "-1.0/0.0", "9007199254740993", "9007199254740992.0"},

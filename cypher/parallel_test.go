@@ -12,6 +12,7 @@ import (
 
 	"graticule/cypher/exec"
 	"graticule/internal/spill"
+	"graticule/internal/testing/testseed"
 )
 
 // several are workers that help every statement that can be helped.
@@ -20,8 +21,7 @@ func several() *exec.Workers { return &exec.Workers{Limit: 3, Rows: 1} }
 // TestSeveralCoresGiveWhatOneGives compares statements whose rows are grouped on
 // several cores with the same ones on one: rows, their order, and errors.
 func TestSeveralCoresGiveWhatOneGives(t *testing.T) {
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	r := rand.New(rand.NewPCG(seed, 1))
 	d := newDatabase(t)
 	value := func() string {

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"graticule/graph"
+	"graticule/internal/testing/testseed"
 )
 
 // edge is a relationship of a graph that a test makes.
@@ -251,8 +251,7 @@ func (p *wanted) query(r *rand.Rand) string {
 // relationships, most of them with cycles, on random graphs with loops and
 // parallel relationships, with solutions found by trying everything.
 func TestPatternsGiveAllSolutions(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	r := rand.New(rand.NewPCG(seed, 1))
 	seen := map[string]int{}
 	for round := range 15 {
@@ -318,8 +317,7 @@ func TestPatternsGiveAllSolutions(t *testing.T) {
 
 // A selector takes the shortest of the paths that the pattern has without it.
 func TestSelectorsTakeTheShortestPaths(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Log("seed", seed)
+	seed := testseed.For(t)
 	r := rand.New(rand.NewPCG(seed, 2))
 	patterns := []string{
 		"(a)-[:R]->+(b)", "(a)-[:R|S]-*(b)", "(a)-[:R]->{2,}(b)", "(a)-[:R]-{1,4}(b)", "(a)-[:S]->(b)", "(a)-[*0..3]-(b)",

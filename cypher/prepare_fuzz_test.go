@@ -4,7 +4,6 @@ import (
 	"context"
 	"flag"
 	"fmt"
-	"math/rand/v2"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -15,6 +14,7 @@ import (
 	"graticule/cypher/exec"
 	"graticule/graphstore"
 	"graticule/internal/testing/cases"
+	"graticule/internal/testing/testseed"
 	"graticule/status"
 )
 
@@ -107,20 +107,13 @@ func FuzzPrepare(f *testing.F) {
 	})
 }
 
-var (
-	mutations    = flag.Int("mutations", 20_000, "statements that TestMutatedStatements compiles")
-	mutationSeed = flag.Uint64("mutation-seed", 0, "its seed; 0: a new one")
-)
+var mutations = flag.Int("mutations", 20_000, "statements that TestMutatedStatements compiles")
 
 // TestMutatedStatements does what FuzzPrepare does with statements made by
 // changing tokens of the cases, which pass the parser far more often than changed
 // bytes do; those that compile are changed further.
 func TestMutatedStatements(t *testing.T) {
-	seed := *mutationSeed
-	if seed == 0 {
-		seed = rand.Uint64()
-	}
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	m := newMutator(seed, caseQueries(t))
 	c := newCompiling(t)
 	var at atomic.Pointer[string] // what is being compiled, for the watchdog

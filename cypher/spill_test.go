@@ -9,6 +9,7 @@ import (
 
 	"graticule/cypher/fn"
 	"graticule/internal/spill"
+	"graticule/internal/testing/testseed"
 )
 
 // spilling are statements whose rows do not fit into a small memory. They have
@@ -106,8 +107,7 @@ func (d *database) texts(query string) ([]string, error) {
 }
 
 func TestRowsThatDoNotFitGoToFiles(t *testing.T) {
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	d := spillDatabase(t, seed)
 	disk := &spill.Disk{Dir: t.TempDir()}
 	for i, q := range spilling {

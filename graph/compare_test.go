@@ -7,7 +7,8 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
-	"time"
+
+	"graticule/internal/testing/testseed"
 )
 
 func pairs(kv ...any) Value {
@@ -136,8 +137,7 @@ func arbitrary(src *rand.Rand, depth int) Value {
 
 // The order is total, and agrees with equality and with the keys of DISTINCT.
 func TestOrderKeysAndEqualityAgree(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	src := rand.New(rand.NewPCG(seed, 1))
 	saturated := func(v Value) bool { // what Neo4j takes for the largest INTEGER, and sorts after it
 		return bytes.Contains(AppendKey(nil, v), AppendKey(nil, Int(math.MaxInt64)))
@@ -168,8 +168,7 @@ func TestOrderKeysAndEqualityAgree(t *testing.T) {
 
 // Keys are prefixes of no others, so that keys of several values do not run together.
 func TestKeysDoNotRunTogether(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	src := rand.New(rand.NewPCG(seed, 1))
 	for range 50_000 {
 		a, b := AppendKey(nil, arbitrary(src, 2)), AppendKey(nil, arbitrary(src, 2))

@@ -7,13 +7,13 @@ import (
 	"testing"
 
 	"graticule/graph"
+	"graticule/internal/testing/testseed"
 )
 
 // TestAdjacencyIsASnapshot adds and removes relationships of one node, in the log and
 // in transactions that stay open meanwhile, and asks each of them for all it should see.
 func TestAdjacencyIsASnapshot(t *testing.T) {
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	rng := rand.New(rand.NewPCG(seed, 2))
 	f := newFixture(t)
 	tx := f.begin()

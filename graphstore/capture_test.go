@@ -18,6 +18,7 @@ import (
 	"graticule/graph"
 	"graticule/internal/room"
 	"graticule/internal/testing/golden"
+	"graticule/internal/testing/testseed"
 	"graticule/replication"
 )
 
@@ -233,8 +234,7 @@ func TestChangePositionsAreChecked(t *testing.T) {
 
 // TestReplicasCaptureAlike replays random commits, small and large, in random batches and through a checkpoint.
 func TestReplicasCaptureAlike(t *testing.T) {
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	rng := rand.New(rand.NewPCG(seed, 1))
 	l := newCaptureLog(t, Config{})
 	from := l.set(CaptureFull)

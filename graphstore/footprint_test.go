@@ -4,11 +4,12 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"graticule/internal/testing/testseed"
 )
 
 func TestHashesAreASortedSet(t *testing.T) {
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	r := rand.New(rand.NewPCG(seed, 0))
 	for _, n := range []int{0, 1, 2, hashesMin - 1, hashesMin, 3*hashesMin + 1, 50_000, 140_000} {
 		for _, distinct := range []uint64{2, 1000, 1 << 62} {

@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"graticule/graph"
+	"graticule/internal/testing/testseed"
 	"graticule/replication"
 )
 
@@ -91,8 +92,7 @@ func must[T any](t testing.TB) func(v T, err error) T {
 // TestCopiesAgreeWhateverTheBatches runs random writes, replays their log in
 // random batches on a second store, and compares hashes and a model.
 func TestCopiesAgreeWhateverTheBatches(t *testing.T) {
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	rng := rand.New(rand.NewPCG(seed, 1))
 	f := newFixture(t)
 	type rel struct{ start, end graph.NodeID }

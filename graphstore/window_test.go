@@ -5,14 +5,14 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"graticule/internal/testing/testseed"
 	"graticule/replication"
 )
 
 // A window judges as one does that looks at all commits, whatever the bases are and
 // however late it learns where commits landed.
 func TestWindowJudgesAsAllCommitsDo(t *testing.T) {
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	r := rand.New(rand.NewPCG(seed, 0))
 	set := func(n int) []uint64 {
 		out := make([]uint64, 1+r.IntN(n))

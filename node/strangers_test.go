@@ -23,6 +23,7 @@ import (
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 
 	"graticule/internal/testing/freeport"
+	"graticule/internal/testing/testseed"
 	"graticule/node"
 )
 
@@ -140,8 +141,7 @@ func TestStrangersAtTheClusterPort(t *testing.T) {
 		})
 	}
 
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	src := mathrand.New(mathrand.NewPCG(seed, 1))
 	for _, m := range c.members {
 		noise, err := net.Dial("udp", m.cfg.Cluster.Listen)

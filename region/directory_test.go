@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"graticule/internal/testing/testseed"
 	"graticule/transport"
 	"graticule/transport/transporttest"
 )
@@ -110,8 +111,7 @@ func alive(n int) func(*Topology) bool {
 }
 
 func TestJoinInAnyOrder(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	rng := rand.New(rand.NewPCG(seed, 0))
 	for _, n := range []int{3, 6} {
 		synctest.Test(t, func(t *testing.T) {

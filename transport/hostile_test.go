@@ -20,6 +20,8 @@ import (
 	"time"
 
 	"github.com/quic-go/quic-go"
+
+	"graticule/internal/testing/testseed"
 )
 
 // serves checks that an endpoint still does its work.
@@ -37,8 +39,7 @@ func serves(t *testing.T, e *Endpoint) {
 }
 
 func TestRandomBytesOnTheSocket(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	src := mathrand.NewChaCha8([32]byte{byte(seed), byte(seed >> 8), byte(seed >> 16), byte(seed >> 24)})
 	e, _ := listen(t, "server-a")
 	c, err := net.Dial("udp", e.Addr())
@@ -334,8 +335,7 @@ func held() uint64 {
 
 // Version negotiation packets, for connections that are there and that are not.
 func TestVersionNegotiationPackets(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	src := mathrand.New(mathrand.NewPCG(seed, 1))
 	e, _ := listen(t, "server-a")
 	conn := member(t, e) // must live through it

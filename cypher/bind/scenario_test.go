@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"graticule/cypher/parser"
+	"graticule/internal/testing/tck/kit"
 	"graticule/status"
 )
 
@@ -27,10 +28,7 @@ var (
 
 // readScenarios reads the feature files that stand beside the project.
 func readScenarios(t *testing.T) []scenario {
-	root := filepath.Join("..", "..", "..", "shared", "tck", "features")
-	if _, err := os.Stat(root); err != nil {
-		t.Skip("the openCypher scenarios are not beside the project")
-	}
+	root := kit.Features(t, "../..")
 	var out []scenario
 	err := filepath.WalkDir(root, func(path string, d os.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(path, ".feature") {

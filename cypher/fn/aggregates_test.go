@@ -7,12 +7,12 @@ import (
 	"testing"
 
 	"graticule/graph"
+	"graticule/internal/testing/testseed"
 )
 
 // What nth finds is what stands there in the sorted list.
 func TestNth(t *testing.T) {
-	seed := rand.Uint64()
-	t.Log("seed", seed)
+	seed := testseed.For(t)
 	r := rand.New(rand.NewPCG(seed, 1))
 	compare := func(a, b graph.Value) int { return cmp.Compare(a.AsInt(), b.AsInt()) }
 	for range 2000 {

@@ -11,13 +11,13 @@ import (
 	"golang.org/x/text/language"
 
 	"graticule/graph"
+	"graticule/internal/testing/testseed"
 )
 
 // TestPiecesChangeNothing compares functions of texts that are treated in pieces
 // with the same functions of the library on the whole text.
 func TestPiecesChangeNothing(t *testing.T) {
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	rnd := rand.New(rand.NewPCG(seed, 1))
 	// No Σ: what the library makes of one in a long text depends on its buffers.
 	signs := []string{"a", "B", "é", "e\u0301", "σ", "'", "ß", "ŉ", " ", ".", "中", "\u0345", "😀", "\u1100\u1161", "ΐ", "İ", "-"}

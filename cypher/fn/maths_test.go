@@ -4,13 +4,13 @@ import (
 	"math"
 	"math/rand/v2"
 	"testing"
-	"time"
+
+	"graticule/internal/testing/testseed"
 )
 
 // TestRoundNear compares the quick way to round with that by decimal digits.
 func TestRoundNear(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	r := rand.New(rand.NewPCG(seed, 1))
 	quick := 0
 	for range 200_000 {

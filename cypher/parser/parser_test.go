@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"graticule/cypher/ast"
+	"graticule/internal/testing/tck/kit"
 	"graticule/status"
 )
 
@@ -99,10 +100,7 @@ func FuzzParse(f *testing.F) {
 // TestParseOpenCypherScenarios parses every query of the openCypher scenarios
 // that do not expect a syntax error.
 func TestParseOpenCypherScenarios(t *testing.T) {
-	root := filepath.Join("..", "..", "..", "shared", "tck", "features")
-	if _, err := os.Stat(root); err != nil {
-		t.Skip("the openCypher scenarios are not beside the project")
-	}
+	root := kit.Features(t, "../..")
 	total, bad := 0, 0
 	err := filepath.WalkDir(root, func(path string, d os.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(path, ".feature") {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"graticule/graph"
+	"graticule/internal/testing/testseed"
 )
 
 // fixed are statistics that were made up.
@@ -137,8 +138,7 @@ func bruteForce(q *Query, stats Statistics) (lowest float64, ok bool) {
 }
 
 func TestCheapestOfAllPlans(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	r := rand.New(rand.NewPCG(seed, 1))
 	compared, joined, met := 0, 0, 0
 	for i := 0; i < 400 || (joined == 0 || met == 0) && i < 4000; i++ { // a seed in some hundreds has no join in 400
@@ -176,8 +176,7 @@ func TestCheapestOfAllPlans(t *testing.T) {
 
 // TestRowsDependOnTheSetAlone holds what makes the search exact.
 func TestRowsDependOnTheSetAlone(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	r := rand.New(rand.NewPCG(seed, 1))
 	for range 300 {
 		q := randomQuery(r, 1+r.IntN(6))

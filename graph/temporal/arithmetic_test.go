@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"graticule/graph"
+	"graticule/internal/testing/testseed"
 )
 
 // kindOf guesses the kind of a text of these tests.
@@ -105,8 +106,7 @@ func TestBetween(t *testing.T) {
 
 // What lies between two instants leads from the one to the other.
 func TestBetweenLeadsToTheOther(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	src := rand.New(rand.NewPCG(seed, 1))
 	for range 20_000 {
 		from, to := instant(t, src), instant(t, src)
@@ -177,8 +177,7 @@ func duration(src *rand.Rand) graph.Duration {
 
 // What is printed is read as the same value.
 func TestTextsAreReadBack(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	src := rand.New(rand.NewPCG(seed, 1))
 	for range 20_000 {
 		v := instant(t, src)
@@ -259,8 +258,7 @@ func TestComponentsOfDurations(t *testing.T) {
 
 // Scaling by n is adding n times, and the length of a duration is never past 64 bits.
 func TestScale(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	src := rand.New(rand.NewPCG(seed, 1))
 	for range 5000 {
 		d, n := duration(src), src.IntN(5)-2
@@ -323,8 +321,7 @@ func TestTruncate(t *testing.T) {
 
 // Cutting down twice is cutting down once, and never goes forward.
 func TestTruncateTwice(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	src := rand.New(rand.NewPCG(seed, 1))
 	for range 3000 {
 		v := instant(t, src)

@@ -3,13 +3,13 @@ package temporal
 import (
 	"math/rand/v2"
 	"testing"
-	"time"
+
+	"graticule/internal/testing/testseed"
 )
 
 // What is read in the usual forms, and computed in 64 bits, is the same as in general.
 func TestUsualFormsAreReadAsAllOthers(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	src := rand.New(rand.NewPCG(seed, 1))
 	forms := []string{"2024-02-29", "0001-13-31", "12:34:56.123456789", "23:59:60", "12:30:00Z", "12:30:00.5+01:00[Europe/Berlin]", "10:00"}
 	dates, times := 0, 0
@@ -42,8 +42,7 @@ func TestUsualFormsAreReadAsAllOthers(t *testing.T) {
 }
 
 func TestWholeDurationsAreComputedAsAllOthers(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	src := rand.New(rand.NewPCG(seed, 1))
 	number := func() int64 { return src.Int64N(1<<20) >> src.IntN(20) * int64(1-2*src.IntN(2)) }
 	for range 20_000 {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"graticule/graph"
+	"graticule/internal/testing/testseed"
 )
 
 func read(t *testing.T, kind graph.Kind, text string) graph.Value {
@@ -43,8 +44,7 @@ func TestClocksThatChange(t *testing.T) {
 // A clock that a zone shows gives an instant at which it shows that; one that it
 // does not show gives one that is as much later as the clocks went forward.
 func TestEveryClockGivesAnInstant(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	src := rand.New(rand.NewPCG(seed, 1))
 	for _, name := range []string{"Europe/London", "America/St_Johns", "Australia/Lord_Howe", "Africa/Cairo", "Africa/Casablanca", "Pacific/Apia", "Asia/Tehran", "Antarctica/Troll", "America/Sao_Paulo"} {
 		loc, err := Load(name)

@@ -7,6 +7,8 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"graticule/internal/testing/testseed"
 )
 
 func analyzer(t testing.TB, name string) *Analyzer {
@@ -115,8 +117,7 @@ func TestAnalyzers(t *testing.T) {
 
 // TestRemovingLeavesNothing compares an index after random changes with a fresh one of the same content.
 func TestRemovingLeavesNothing(t *testing.T) {
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	rng := rand.New(rand.NewPCG(seed, 1))
 	words := strings.Fields("red green blue fast slow fox dog cat")
 	text := func() []string {

@@ -6,6 +6,8 @@ import (
 	"reflect"
 	"slices"
 	"testing"
+
+	"graticule/internal/testing/testseed"
 )
 
 func random(rng *rand.Rand, dim int) []float32 {
@@ -37,8 +39,7 @@ func truth(s Similarity, all map[uint64][]float32, q []float32, k int, accept fu
 }
 
 func TestRecall(t *testing.T) {
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	for _, s := range []Similarity{Cosine, Euclidean} {
 		rng := rand.New(rand.NewPCG(seed, 1))
 		g := New(Config{Similarity: s})

@@ -11,6 +11,7 @@ import (
 
 	"graticule/graph"
 	"graticule/graph/temporal"
+	"graticule/internal/testing/testseed"
 )
 
 // everyKind gives a value of each kind, and some that are easily confused.
@@ -146,8 +147,7 @@ func TestClearRemovesWhatIsLeft(t *testing.T) {
 
 // Merge of many files gives all records in order, equal ones as their files came.
 func TestMerge(t *testing.T) {
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	rnd := rand.New(rand.NewPCG(seed, 1))
 	d := &Disk{Dir: t.TempDir()}
 	var files []*File

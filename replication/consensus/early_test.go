@@ -8,6 +8,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"graticule/internal/testing/testseed"
 )
 
 // led has one member lead a world.
@@ -108,8 +110,7 @@ func TestWhoCommitsWithTheLeader(t *testing.T) {
 func TestEarlyCommitsAreNeverLost(t *testing.T) { neverLost(t, 20*ms, 60*ms, 40*ms) }
 
 func neverLost(t *testing.T, oneWay ...time.Duration) {
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	synctest.Test(t, func(t *testing.T) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		members := []string{"a", "b", "c"}

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"graticule/internal/testing/testseed"
 )
 
 // world is a network between members with one-way delays. What a member that is
@@ -293,8 +295,7 @@ func (w *world) leader(not string) (string, *Group) {
 // Whoever leads, when it falls silent another one leads soon: its silence is
 // noticed when it is due, and the members do not hinder each other.
 func TestALostLeaderIsReplacedSoon(t *testing.T) {
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
+	seed := testseed.For(t)
 	rng := rand.New(rand.NewPCG(seed, 1))
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, []string{"a", "b", "c"}, 20*time.Millisecond, 40*time.Millisecond, 60*time.Millisecond)

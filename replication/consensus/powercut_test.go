@@ -7,17 +7,17 @@ import (
 	"slices"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"graticule/internal/testing/testseed"
 )
 
 // All members lose what they have not synced, at once and under load. What was
 // acknowledged before is there, at any two of them.
 func TestAcknowledgedEntriesSurviveAPowerCut(t *testing.T) {
-	seed := time.Now().UnixNano()
-	t.Log("seed", seed)
-	r := rand.New(rand.NewPCG(uint64(seed), 1))
+	seed := testseed.For(t)
+	r := rand.New(rand.NewPCG(seed, 1))
 	servers := []string{"a", "b", "c"}
 	for range 3 {
 		disks := map[string]*vfs.MemFS{}

@@ -9,6 +9,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"graticule/internal/testing/testseed"
 )
 
 // Limits of a run.
@@ -20,18 +22,15 @@ const (
 )
 
 // Run gives as many inputs to once as the environment's MUTATIONS says, made of
-// the seeds with the random numbers of MUTATION_SEED, and fails the test when
+// the seeds with the random numbers of SEED, and fails the test when
 // one gives an error or takes long. It logs the seed and the count.
 func Run(t *testing.T, seeds [][]byte, once func(input []byte) error) {
 	t.Helper()
-	count, seed := usual, rand.Uint64()
-	for name, set := range map[string]func(n uint64){"MUTATIONS": func(n uint64) { count = int(n) }, "MUTATION_SEED": func(n uint64) { seed = n }} {
-		if text := os.Getenv(name); text != "" {
-			n, err := strconv.ParseUint(text, 10, 63)
-			if err != nil {
-				t.Fatalf("%s: %v", name, err)
-			}
-			set(n)
+	count, seed := usual, testseed.For(t)
+	if text := os.Getenv("MUTATIONS"); text != "" {
+		var err error
+		if count, err = strconv.Atoi(text); err != nil {
+			t.Fatalf("MUTATIONS: %v", err)
 		}
 	}
 	r := rand.New(rand.NewPCG(seed, 2))

@@ -5,21 +5,20 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"graticule/internal/testing/tck/kit"
 )
 
 // Absent says why tests are skipped where the kit is not at hand.
-const Absent = "the openCypher TCK is not beside the project: set TCK_DIR to run it"
+const Absent = kit.Absent
 
 // Find reads the kit from $TCK_DIR, or from where it stands beside the project,
 // whose root folder is given. It gives the scenarios, and those ("file name")
 // where Neo4j deviates and is followed; nothing when the kit is not there.
 func Find(root string) (scenarios []*Scenario, deviations map[string]bool, err error) {
-	dir := os.Getenv("TCK_DIR")
+	dir, err := kit.Dir(root)
 	if dir == "" {
-		dir = filepath.Join(root, "..", "shared", "tck")
-	}
-	if _, err := os.Stat(dir); err != nil {
-		return nil, nil, nil
+		return nil, nil, err
 	}
 	if scenarios, err = Load(dir); err != nil {
 		return nil, nil, err
