@@ -92,6 +92,24 @@ func (s *Store) findOldGarbage() {
 	}
 }
 
+// keepReclaiming runs until ctx ends. A page file too small to have space worth reclaiming needs no timer.
+func (s *Store) keepReclaiming(ctx context.Context) {
+	for {
+		var poll <-chan time.Time
+		if s.pages.Load().file.Size() >= garbageMin/2 {
+			poll = time.After(reclaimPause / 2)
+		}
+		select {
+		case <-s.upkeep.garbage:
+			s.reclaim(ctx)
+		case <-poll:
+			s.pages.Load().file.PollChurn()
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
 // reclaim gives the space of deleted and superseded data back to the file system.
 func (s *Store) reclaim(ctx context.Context) {
 	if !sleep(ctx, reclaimPause) {

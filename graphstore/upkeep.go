@@ -68,7 +68,7 @@ func (s *Store) startUpkeep() {
 	s.findOldGarbage()
 	on(s.damage.found, s.mendPaced)
 	on(s.upkeep.unsynced, s.syncWhenIdle)
-	on(s.upkeep.garbage, s.reclaim)
+	s.workers.Go(func() { s.keepReclaiming(ctx) })
 	on(s.changes.grown, s.expireChanges)
 }
 

@@ -42,7 +42,7 @@ type FileConfig struct {
 	Open func() (Device, error)
 	// OnFault hears of a page that cannot be read and returns the error for the Fault. It may be nil.
 	OnFault func(error) error
-	// Churn, if set, is signalled without blocking whenever Usage may have changed by much.
+	// Churn, if set, is signalled without blocking whenever Usage may have changed by much. See PollChurn.
 	Churn chan<- struct{}
 }
 
@@ -250,7 +250,7 @@ func (f *File) unclaim(block, n int64) {
 	f.space.free(block, n)
 	if !f.closed {
 		f.cfg.Cache.liveBytes.Add(-n * blockSize)
-		f.churned(n)
+		f.space.churn += n // for PollChurn
 	}
 }
 

@@ -54,6 +54,14 @@ func (f *File) churned(n int64) {
 	}
 }
 
+// PollChurn signals Churn if much was freed. Freeing does not, because it runs on the runtime's goroutine for cleanups,
+// which may not touch a channel of a simulated server.
+func (f *File) PollChurn() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.churned(0)
+}
+
 func (f *File) signalChurn() {
 	f.space.churn = 0
 	select {
