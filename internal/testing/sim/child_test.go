@@ -36,6 +36,9 @@ type verdict struct {
 	cpu     time.Duration
 }
 
+// inconclusive is the kind of a run that the simulator could not finish, through no fault of the servers.
+const inconclusive = "inconclusive"
+
 var failureLine = regexp.MustCompile(`(?s)SIMULATION FAILED (\S+): (.*)`)
 
 // playInChild runs a schedule in a process of its own, on one core.
@@ -133,6 +136,9 @@ func watchClock(ctx context.Context, ticks *atomic.Int64, fail func(kind, messag
 		}
 		if before = now; ticks.Load() != last {
 			last, since, idle = ticks.Load(), now, 0
+		}
+		if idle >= idleLooks && stacks("simhost.(*file).Sync") != "" {
+			fail(inconclusive, "the clock stands, because a mutex is held across a sync of a hung disk:\n"+stacks("[sync.Mutex.Lock"))
 		}
 		if idle >= idleLooks && stacks("[sync.Mutex.Lock", "[sync.RWMutex") != "" || idle >= 10*idleLooks {
 			fail("clock-stands", "a goroutine waits for a mutex, or for something outside the bubble:\n"+

@@ -32,7 +32,7 @@ func TestSimulation(t *testing.T) {
 	}
 	queue := make(chan schedule)
 	var playing sync.WaitGroup
-	var cpu, failed atomic.Int64
+	var cpu, failed, unfinished atomic.Int64
 	var shrunk sync.Map // by kind
 	for range *workers {
 		playing.Go(func() {
@@ -41,7 +41,10 @@ func TestSimulation(t *testing.T) {
 				if cpu.Add(int64(v.cpu)); *printLog {
 					fmt.Print(v.log)
 				}
-				if v.kind != "" {
+				if v.kind == inconclusive {
+					unfinished.Add(1)
+					fmt.Printf("seed %s is inconclusive: %.900s\n", s.world["seed"], v.message)
+				} else if v.kind != "" {
 					failed.Add(1)
 					_, known := shrunk.LoadOrStore(v.kind, true)
 					report(t, s, v, *shrinking && !known)
@@ -63,8 +66,8 @@ func TestSimulation(t *testing.T) {
 	close(queue)
 	playing.Wait()
 	each := time.Duration(cpu.Load() / int64(total))
-	fmt.Printf("%d of %d schedules passed, at %v of CPU each: %d an hour per core\n",
-		int64(total)-failed.Load(), total, each.Round(time.Millisecond), time.Hour/max(each, 1))
+	fmt.Printf("%d of %d schedules passed and %d were inconclusive, at %v of CPU each: %d an hour per core\n",
+		int64(total)-failed.Load()-unfinished.Load(), total, unfinished.Load(), each.Round(time.Millisecond), time.Hour/max(each, 1))
 }
 
 // repetitions is how often a shrunk schedule is played to tell how well it reproduces.

@@ -47,8 +47,8 @@ func (s *site) servers() []*server {
 	return slices.Clone(s.members)
 }
 
-func (s *site) remove(m *server) {
-	m.retire()
+// forget has clients and checks leave a server alone.
+func (s *site) forget(m *server) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.members = slices.DeleteFunc(s.members, func(other *server) bool { return other == m })
@@ -56,7 +56,7 @@ func (s *site) remove(m *server) {
 
 func (s *site) close() {
 	for _, m := range s.servers() {
-		s.remove(m)
+		m.retire()
 	}
 }
 

@@ -45,7 +45,7 @@ var _ = addStep("cordon", step{
 	},
 })
 
-// A new server takes over from an old one, whose folder is gone as soon as the cluster lets it be dropped.
+// A new server takes over from an old one, whose folder is gone as soon as it is dropped.
 var _ = addStep("replace-server", step{
 	weight: 2, args: choices{"server": anyServer},
 	run: func(w *world, a args) {
@@ -72,8 +72,10 @@ var _ = addStep("replace-server", step{
 			w.fail("no-convergence", "%s is not deallocated: %v", old.name, err)
 		}
 		if err == nil {
-			s.remove(old)
+			old.mayExit.Add(1)
+			s.forget(old)                              // a dropped server answers no command
 			_, _ = s.insist("DROP SERVER $name", name) // an attempt with an unknown outcome may have dropped it
+			old.retire()
 			w.disturb()
 		}
 	},

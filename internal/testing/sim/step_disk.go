@@ -66,8 +66,8 @@ var _ = addStep("old-folder", step{
 			w.must(err)
 			for _, r := range replicas {
 				if r.server == m && r.primary && count(replicas, isPrimary) < 3 {
-					db.mayStall = true
-					db.beginReplacement(time.Now().Add(-2 * time.Second)) // secondaries lag
+					db.mayStall, db.leftArchive, db.archive = true, true, "" // the archive may be ahead of it
+					db.beginReplacement(time.Now().Add(-2 * time.Second))    // secondaries lag
 					if len(replicas) == 1 {
 						db.beginReplacement(taken)
 					}

@@ -86,7 +86,7 @@ func (db *database) endReplacement() {
 	db.archive, db.leftArchive = "", true
 	for _, row := range db.site.require("CALL dbms.archive.status()", nil).rows {
 		problem, _ := row["error"].(string)
-		if row["database"] == db.name && !strings.Contains(problem, "archiveURI") {
+		if row["database"] == db.name && !strings.Contains(problem, "archiveURI") && !strings.Contains(problem, "another history") {
 			db.archive, _ = row["uri"].(string)
 		}
 	}
