@@ -92,7 +92,7 @@ func (c *Controller) leave(t *Ticket) {
 // enqueue lets a paused ticket wait: at the front to finish its time slice, otherwise at the back.
 func (c *Controller) enqueue(t *Ticket) error {
 	d, at := t.database, 0
-	if !t.started && len(d.queue) >= QueueMax {
+	if !t.started && !t.background && len(d.queue) >= QueueMax {
 		return status.New("Neo.TransientError.Transaction.MaximumTransactionLimitReached", "51N68",
 			"The server is overloaded: %d heavy statements of database '%s' are waiting. Run the transaction again later.",
 			len(d.queue), t.request.Database)

@@ -51,6 +51,7 @@ type Ticket struct {
 	ctx        context.Context
 	request    Request
 	key        uint64 // of the statement's cost
+	background bool   // it is no statement, and is never refused
 
 	lastSeen atomic.Int64 // time of the last checkpoint
 	work     atomic.Int64 // time spent running
