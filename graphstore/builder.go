@@ -35,6 +35,7 @@ type Builder struct {
 	tables  [2]table
 	files   []string
 	value   []byte
+	packs   bool
 }
 
 // table is a file of records of nodes, or of relationships, by ascending id.
@@ -81,7 +82,7 @@ func (b *Builder) Node(labels []graph.LabelID, props []graph.Property) (graph.No
 	slices.Sort(labels)
 	id := b.st.nextNode
 	b.st.nextNode++
-	b.value = appendProps(appendNodeHead(append(b.value[:0], recordVersion), slices.Compact(labels)), props)
+	b.record(appendNodeHead(append(b.value[:0], recordVersion), slices.Compact(labels)), props)
 	return graph.NodeID(id), b.put(0, id)
 }
 
@@ -93,8 +94,18 @@ func (b *Builder) Relationship(t graph.TypeID, start, end graph.NodeID, props []
 	}
 	id := b.st.nextRel
 	b.st.nextRel++
-	b.value = appendProps(appendRelHead(append(b.value[:0], recordVersion), t, start, end), props)
+	b.record(appendRelHead(append(b.value[:0], recordVersion), t, start, end), props)
 	return b.put(1, id)
+}
+
+// PackFloats has lists and vectors of floats stored packed. A store that gets any then needs format level 4.
+func (b *Builder) PackFloats() { b.packs = true }
+
+func (b *Builder) record(head []byte, props []graph.Property) {
+	var packed bool
+	if b.value, packed = appendPackedProps(head, props, b.packs); packed {
+		b.st.raiseFormat(packedStoreVersion)
+	}
 }
 
 func (b *Builder) sorted(props []graph.Property) ([]graph.Property, error) {
@@ -159,6 +170,9 @@ func (b *Builder) finish() error {
 	b.st.position, b.st.time = replication.Founding(0), time.Now().UnixNano()
 	batch := b.store.db.NewBatch()
 	errs := []error{batch.Set([]byte{prefixMeta}, b.st.appendMeta(nil), nil)}
+	if b.st.format > 0 {
+		errs = append(errs, batch.Set([]byte{prefixFormat}, []byte{b.st.format}, nil))
+	}
 	for kind := range b.st.tokens {
 		for id, name := range b.st.tokens[kind].all() {
 			key := binary.BigEndian.AppendUint32([]byte{prefixToken, byte(kind)}, uint32(id))

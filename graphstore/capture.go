@@ -83,7 +83,7 @@ func (s *state) setCapture(to CaptureSetting) {
 		s.capture.Last = s.capture.Since
 	}
 	s.capture.CaptureSetting, s.changed = to, s.position.Index
-	s.format, s.touched.capture = captureStoreVersion, true
+	s.format, s.touched.capture = max(s.format, captureStoreVersion), true
 }
 
 func (s *state) endOfEntry() ChangePosition {
@@ -105,12 +105,18 @@ func (c *Commit) Describe(description []byte) error {
 		return ErrTooLarge
 	}
 	c.Changeset = appendBytes(append(c.Changeset, byte(opDescribe)), description)
-	c.Changeset[0] = describedVersion
+	if c.Changeset[0] == packedVersion {
+		c.Changeset[0] = packedDescribedVersion
+	} else {
+		c.Changeset[0] = describedVersion
+	}
 	return nil
 }
 
 // Described reports whether Describe was called, on any server.
-func (c *Commit) Described() bool { return len(c.Changeset) > 0 && c.Changeset[0] >= describedVersion }
+func (c *Commit) Described() bool {
+	return len(c.Changeset) > 0 && c.Changeset[0] >= describedVersion && c.Changeset[0] != packedVersion
+}
 
 // A capturedCommit is a commit whose events are not saved yet. It holds the rows before and after, which share all
 // unchanged pages, so that events are encoded while they are written and a large commit needs no memory for them.

@@ -16,8 +16,10 @@ import (
 // ids at or above those numbers are the changeset's own: opToken introduces
 // them in order, and Apply maps them to the ids of the log's order.
 const (
-	changesetVersion = 3
-	describedVersion = 3 // of exactly the changesets with opDescribe
+	changesetVersion       = 5
+	describedVersion       = 3 // with opDescribe
+	packedVersion          = 4 // with packed values
+	packedDescribedVersion = 5 // with both
 )
 
 type opcode byte
@@ -110,8 +112,9 @@ func (c *Commit) payload(r *reader) {
 
 // recorder appends operations to a changeset as a transaction makes them.
 type recorder struct {
-	b    []byte
-	base [tokenKinds]uint32 // tokens known at the base
+	b     []byte
+	base  [tokenKinds]uint32 // tokens known at the base
+	packs bool               // the format level allows packed values
 }
 
 func newRecorder(s *state) recorder {
@@ -147,9 +150,12 @@ func (r *recorder) constraint(d graph.Constraint) {
 }
 
 func (r *recorder) value(v graph.Value) error {
-	b, err := appendValue(r.b, v)
+	b, packed, err := appendProperty(r.b, v, r.packs)
 	if err == nil {
 		r.b = b
+	}
+	if packed {
+		r.b[0] = packedVersion
 	}
 	return err
 }
@@ -176,6 +182,8 @@ func (s *state) replay(changeset []byte) error {
 		return ErrBadChangeset
 	case v > changesetVersion:
 		return fmt.Errorf("changeset of version %d: %w", v, replication.ErrNewer)
+	case v >= packedVersion:
+		s.raiseFormat(packedStoreVersion)
 	}
 	var base [tokenKinds]uint32
 	for k := range base {

@@ -233,6 +233,8 @@ func (r *reader) value(depth int) graph.Value {
 	case graph.KindUUID:
 		most := r.fixed()
 		return graph.UUIDOf(most, r.fixed())
+	case packedList32, packedList64, packedVector32, packedNarrowed:
+		return unpack(byte(kind), r.packed(byte(kind)), nil)
 	}
 	r.unknown("kind of value", int(kind))
 	return graph.Null

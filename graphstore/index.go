@@ -174,6 +174,10 @@ func (s *state) changeEntry(xid graph.IndexID, id uint64, was, is row) {
 		s.ownedIndex(xid).changed.Set(id, s.position.Index)
 		return
 	}
+	if _, vectors := x.body.(*vectorSet); vectors { // it reads the rows later, and decoding them would cost much
+		s.ownedIndex(xid).body.change(id, nil, nil)
+		return
+	}
 	n := len(x.keys)
 	both := x.values(is, x.values(was, make([]graph.Value, 0, 2*n)))
 	if before, after := both[:n], both[n:]; x.body.holds(before) || x.body.holds(after) {

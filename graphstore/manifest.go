@@ -16,7 +16,7 @@ import (
 
 // pagesVersion covers everything derived: rows, adjacency, order keys, the terms that analyzers produce. Raise it when
 // any of them changes; pages of any other version are rebuilt, except as oldpages.go says.
-const pagesVersion = 2
+const pagesVersion = 3
 
 const (
 	manifestBacklog = 5_000            // changed records that call for a new manifest
@@ -186,7 +186,7 @@ func (s *state) encode(e *paged.Encoder) {
 // decode reads a manifest into a state that has its tokens and schema, and returns the manifest's metadata record.
 func (s *state) decode(d *paged.Decoder) (meta string, err error) {
 	version := d.Int()
-	if version != pagesVersion && version != 1 {
+	if version < 1 || version > pagesVersion {
 		return "", fmt.Errorf("the pages have version %d, not %d", version, pagesVersion)
 	}
 	meta = d.Text()
@@ -206,15 +206,19 @@ func (s *state) decode(d *paged.Decoder) (meta string, err error) {
 			return "", paged.ErrManifest
 		}
 		body := newStructure(def, s.file)
-		if version != 1 {
+		if version == pagesVersion {
 			body.decode(d)
-		} else if !decodeVersion1(body, d) {
+		} else if !decodeOld(body, d, version) {
 			continue
 		}
 		// Ids of indexes are never reused. One that the schema lacks was dropped since.
 		if i := slices.IndexFunc(s.schema.indexes, func(x graph.Index) bool { return x.ID == def.ID }); i >= 0 {
 			x := s.newIndex(s.schema.indexes[i])
 			x.body, s.indexes[def.ID] = body, x
+			if v, ok := body.(*vectorSet); ok && !v.Built() {
+				x.filling = newPopulation(s.covered(x), v.Awaited)
+				x.filling.done.Store(v.Scanned())
+			}
 		}
 	}
 	return meta, nil

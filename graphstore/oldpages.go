@@ -1,35 +1,34 @@
 package graphstore
 
-import (
-	"graticule/graphstore/internal/paged"
-	"graticule/graphstore/vector"
-)
+import "graticule/graphstore/internal/paged"
 
-// Pages of version 1 differ only in their full-text and vector indexes. An index that is left out of the state here is
-// built anew by loadWith.
+// Pages of versions 1 and 2 differ only in their vector indexes, and those of version 1 in their full-text indexes too.
+// An index that is left out of the state here is built anew by loadWith.
 
-// decodeVersion1 reads an index and reports whether it is of any use.
-func decodeVersion1(body structure, d *paged.Decoder) bool {
+// decodeOld reads an index and reports whether it is of any use.
+func decodeOld(body structure, d *paged.Decoder, version int) bool {
 	if v, ok := body.(*vectorSet); ok {
-		v.decodeWith(d, (*vector.Graph).DecodeVersion1)
-		v.old = true
+		v.DecodeOld(d, version)
+		v.version = version
 		return true
 	}
 	body.decode(d)
 	_, analyzed := body.(*textSet)
-	return !analyzed
+	return !analyzed || version > 1
 }
 
-// checkOldVectorIndexes keeps those without equal vectors, as reading a graph is far quicker than building it.
+// checkOldVectorIndexes keeps those that link no equal vectors. They answer while successors with codes are built.
 func (s *state) checkOldVectorIndexes() {
 	for id, x := range s.indexes {
-		if v, ok := x.body.(*vectorSet); ok && v.old {
-			v.old = false
-			for _, g := range v.graphs {
-				if g.LinksCopies() {
-					delete(s.indexes, id)
-				}
-			}
+		v, ok := x.body.(*vectorSet)
+		if !ok || v.version == 0 {
+			continue
 		}
+		if v.version == 1 && v.LinksCopies() {
+			delete(s.indexes, id)
+		} else {
+			v.Renew(vectorSource{s, x})
+		}
+		v.version = 0
 	}
 }

@@ -11,16 +11,21 @@ import (
 	"graticule/graph"
 )
 
-// The store was written by release 0.2.0. Of its 1,200 nodes, three have an emoji in the full-text index `t`, and 300
-// the same vector in the index `equal`.
-func TestSearchIndexesOfAnOldStoreAreRepaired(t *testing.T) {
-	dir, file := t.TempDir(), must[*os.File](t)(os.Open("testdata/store-0.2.0.tar.gz"))
+func unpackStore(t *testing.T, name string) (dir string) {
+	dir, file := t.TempDir(), must[*os.File](t)(os.Open(name))
 	defer func() { noError(t, file.Close()) }()
 	archive := tar.NewReader(must[*gzip.Reader](t)(gzip.NewReader(file)))
 	for header, err := archive.Next(); err != io.EOF; header, err = archive.Next() {
 		noError(t, err)
 		noError(t, os.WriteFile(filepath.Join(dir, header.Name), must[[]byte](t)(io.ReadAll(archive)), 0o644))
 	}
+	return dir
+}
+
+// The store was written by release 0.2.0. Of its 1,200 nodes, three have an emoji in the full-text index `t`, and 300
+// the same vector in the index `equal`.
+func TestSearchIndexesOfAnOldStoreAreRepaired(t *testing.T) {
+	dir := unpackStore(t, "testdata/store-0.2.0.tar.gz")
 	for _, first := range []bool{true, false} {
 		s, ids := must[*Store](t)(Open(Config{Dir: dir})), map[string]graph.IndexID{}
 		for id, x := range s.state.Load().indexes {

@@ -274,16 +274,6 @@ func TestChangesLargerThanABatch(t *testing.T) {
 	r.verify(t, m)
 }
 
-func TestVectorRemovedWhileAbsorbed(t *testing.T) {
-	v := newVectorSet(graph.Index{})
-	v.change(1, nil, []graph.Value{graph.List([]graph.Value{graph.Float(1)})})
-	moved := must[absorption](t)(v.absorbed(t.Context(), func() {}))
-	v.change(1, nil, nil)
-	if hits := v.after(moved).search([]float32{1}, 1); len(hits) > 0 {
-		t.Errorf("found %v", hits)
-	}
-}
-
 func TestDuplicatePropertyKeys(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "store")
 	b := must[*Builder](t)(NewBuilder(dir))

@@ -13,7 +13,7 @@ import (
 // more gets no body at first: each copy fills it in the background from the
 // state in which it appeared, then catches up with the ids that changed
 // meanwhile, and publishes it under Store.applyMu. Nothing of this is in the
-// log or in the records, so each copy does it in its own time.
+// log or in the records, so each copy does it in its own time. A vector index has a body from the start (vectors.go).
 const (
 	inlineMax  = 10_000 // entities that are indexed at once
 	costlyMax  = 500    // the same for full-text and vector indexes
@@ -32,6 +32,12 @@ func (p *population) percent() float64 {
 		return min(100, 100*float64(p.done.Load())/float64(n))
 	}
 	return 100
+}
+
+func newPopulation(total int64, atOpen bool) *population {
+	p := &population{ready: make(chan struct{}), atOpen: atOpen}
+	p.total.Store(max(1, total))
+	return p
 }
 
 // where says in what state an index is opened.
@@ -102,9 +108,11 @@ func (s *state) openIndex(d graph.Index, at where) {
 	if now {
 		x.body = newStructure(d, s.file)
 		_ = s.fillIndex(x, x.body, func(int64) error { return nil })
+	} else if x.filling = newPopulation(covered, at == atOpen); d.Type == graph.IndexVector {
+		v := newStructure(d, s.file).(*vectorSet)
+		v.Cover(vectorSource{s, x}.End())
+		x.body, v.Awaited = v, at == atOpen
 	} else {
-		x.filling = &population{ready: make(chan struct{}), atOpen: at == atOpen}
-		x.filling.total.Store(max(1, covered))
 		x.changed = &snapmap.Map[uint64, uint64]{}
 	}
 	x.owned = true
@@ -142,13 +150,18 @@ func (s *state) fillIndex(x *index, body structure, tick func(done int64) error)
 func (s *Store) startWork(st *state) {
 	for id, x := range st.indexes {
 		var work func(ctx context.Context)
+		v, vectors := x.body.(*vectorSet)
 		if p := x.filling; p != nil {
 			work = func(ctx context.Context) {
 				defer close(p.ready)
-				s.fill(ctx, id, p)
+				if vectors {
+					s.buildVectors(ctx, id, p)
+				} else {
+					s.fill(ctx, id, p)
+				}
 			}
-		} else if v, ok := x.body.(*vectorSet); ok && v.recent.Len() >= absorbMin {
-			work = func(ctx context.Context) { s.absorb(ctx, id) }
+		} else if vectors && v.Due() {
+			work = func(ctx context.Context) { s.buildVectors(ctx, id, nil) }
 		}
 		if work == nil || s.busy[id] {
 			continue
@@ -188,13 +201,6 @@ func (s *Store) fill(ctx context.Context, id graph.IndexID, p *population) {
 		}
 		return ctx.Err()
 	})
-	if v, ok := body.(*vectorSet); ok && err == nil {
-		p.done.Store(0)
-		body, err = v.linked(ctx, func() {
-			p.done.Add(1)
-			s.cancelIfDropped(id, cancel)
-		})
-	}
 	for err == nil && ctx.Err() == nil {
 		st := s.state.Load()
 		left := st.changedSince(id, p, base)
@@ -211,7 +217,7 @@ func (s *Store) fill(ctx context.Context, id graph.IndexID, p *population) {
 			st = s.state.Load()
 			if left = st.changedSince(id, p, base); left != nil && len(left) <= catchUpMax && ctx.Err() == nil {
 				x.catchUp(body, base, st, left)
-				s.publishBody(st, id, body)
+				s.publishBody(st, id, body, true)
 				published = true
 			}
 		})
@@ -219,6 +225,13 @@ func (s *Store) fill(ctx context.Context, id graph.IndexID, p *population) {
 			s.refreshManifest() // now, so that a crash does not cost another build
 			return
 		}
+	}
+}
+
+// cancelIfDropped ends the work on an index that no longer exists.
+func (s *Store) cancelIfDropped(id graph.IndexID, cancel context.CancelFunc) {
+	if s.state.Load().indexes[id] == nil {
+		cancel()
 	}
 }
 
@@ -252,11 +265,13 @@ func (x *index) catchUp(body structure, base, st *state, ids []uint64) {
 }
 
 // publishBody publishes st with a body for one of its indexes. The caller holds applyMu.
-func (s *Store) publishBody(st *state, id graph.IndexID, body structure) {
+func (s *Store) publishBody(st *state, id graph.IndexID, body structure, online bool) {
 	next := *st
 	next.indexes = copyIndexes(st.indexes)
 	x := next.indexes[id]
-	x.body, x.filling, x.changed = body, nil, nil
+	if x.body = body; online {
+		x.filling, x.changed = nil, nil
+	}
 	s.state.Store(&next)
 	s.addBacklog(manifestBacklog)
 }

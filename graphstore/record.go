@@ -30,12 +30,19 @@ func (r *reader) version(newest byte) error {
 }
 
 func appendProps(dst []byte, props []graph.Property) []byte {
+	dst, _ = appendPackedProps(dst, props, false)
+	return dst
+}
+
+func appendPackedProps(dst []byte, props []graph.Property, mayPack bool) (_ []byte, anyPacked bool) {
 	dst = binary.AppendUvarint(dst, uint64(len(props)))
 	for _, p := range props {
 		dst = binary.AppendUvarint(dst, uint64(p.Key))
-		dst, _ = appendValue(dst, p.Value) // only storable values reach a record
+		var packed bool
+		dst, packed, _ = appendProperty(dst, p.Value, mayPack) // only storable values reach a record
+		anyPacked = anyPacked || packed
 	}
-	return dst
+	return dst, anyPacked
 }
 
 func appendNodeHead(dst []byte, labels []graph.LabelID) []byte {
@@ -181,6 +188,8 @@ func (r *reader) skipValue(depth int) {
 		r.uvarint()
 	case kind == graph.KindFloat:
 		r.take(8)
+	case isPacked(byte(kind)):
+		r.packed(byte(kind))
 	case kind == graph.KindList:
 		for range r.count() {
 			r.skipValue(depth + 1)

@@ -169,7 +169,7 @@ func decodeValue(s string) graph.Value {
 	case graph.KindBytes:
 		_, at := paged.Uvarint(s, 1)
 		return graph.Bytes(paged.Bytes(s[at:]))
-	case graph.KindList:
+	case graph.KindList, packedList32, packedList64:
 		return decodeList(s, nil)
 	}
 	r := reader{b: paged.Bytes(s)}
@@ -189,6 +189,9 @@ func decodeFloat(s string) graph.Value {
 // decodeList uses buffer for the elements if they fit.
 func decodeList(s string, buffer []graph.Value) graph.Value {
 	n, at := paged.Uvarint(s, 1)
+	if isPacked(s[0]) {
+		return unpack(s[0], paged.Bytes(s[at:]), buffer)
+	}
 	if uint64(cap(buffer)) < n {
 		buffer = make([]graph.Value, n)
 	}
@@ -242,7 +245,7 @@ func (tx *Tx) value(s string) graph.Value {
 		return graph.String(tx.unpinned(s[at:]))
 	case graph.KindBytes:
 		s = tx.unpinned(s)
-	case graph.KindList, graph.KindVector:
+	case graph.KindList, graph.KindVector, packedList32, packedList64, packedVector32, packedNarrowed:
 		if len(s) >= rememberedMin {
 			return tx.longList(s)
 		}
@@ -276,7 +279,7 @@ func (tx *Tx) longList(s string) graph.Value {
 		return l.values[i]
 	}
 	own := s
-	if _, at := paged.Uvarint(s, 1); graph.Kind(s[at]) == graph.KindString {
+	if _, at := paged.Uvarint(s, 1); !isPacked(s[0]) && graph.Kind(s[at]) == graph.KindString {
 		own = tx.unpinned(s)
 	}
 	v := decodeValue(own)

@@ -69,6 +69,7 @@ type touched struct {
 	rels   idList[graph.RelID]
 	tokens []touchedToken
 	schema bool
+	format bool // the version of the store rose
 
 	shrunk   [2]shrinkage // of nodes and of relationships
 	replaced replacedRows
@@ -88,6 +89,7 @@ func (t *touched) join(o *touched) {
 	t.nodes, t.rels, t.tokens = append(t.nodes, o.nodes...), append(t.rels, o.rels...), append(t.tokens, o.tokens...)
 	t.schema, t.logged = t.schema || o.schema, t.logged+o.logged
 	t.capture, t.captured = t.capture || o.capture, append(t.captured, o.captured...)
+	t.format = t.format || o.format
 	t.capturedBytes += o.capturedBytes
 	t.replaced.join(o.replaced)
 	t.shrunk[0].join(o.shrunk[0])

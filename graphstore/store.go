@@ -61,8 +61,13 @@ type Config struct {
 	// block or call the store. Without it, damage that the store cannot repair goes to OnFatal.
 	OnDamage func(Damage)
 
-	// Level returns the cluster's format level; nil means 1. From level 3 on, large records are saved in chunks.
+	// Level returns the cluster's format level; nil means 1. From level 3 on, large records are saved in chunks, and
+	// from level 4 on, transactions pack lists of floats.
 	Level func() replication.FormatLevel
+
+	// Background runs a short step of building a vector index when it is that work's turn, and tells it how many
+	// goroutines it may use. It fails only if ctx ends. nil runs each step at once, on all processors.
+	Background func(ctx context.Context, step func(workers int)) error
 
 	// ChangeRetention returns the present limits of the change log; nil means none.
 	ChangeRetention func() ChangeRetention
@@ -77,6 +82,9 @@ func (cfg Config) withDefaults() Config {
 	}
 	if cfg.PageCache == nil {
 		cfg.PageCache = NewPageCache(defaultPageCache)
+	}
+	if cfg.Background == nil {
+		cfg.Background = onAllCores
 	}
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
@@ -280,9 +288,9 @@ func (s *Store) WaitApplied(ctx context.Context, index uint64) error {
 }
 
 // storeVersion is the version of keys and records (docs/format/store.md). A
-// store is of version 1 until it holds a graph type or a capture mode.
+// store is of version 1 until it holds a graph type, a capture mode or a packed value.
 const (
-	storeVersion        = 3
+	storeVersion        = 4
 	captureStoreVersion = 3
 )
 

@@ -74,6 +74,7 @@ func (s *Store) Begin(ctx context.Context, cfg TxConfig) (*Tx, error) {
 		tx.state = st.fork()
 		tx.state.linksLate = true
 		tx.rec = newRecorder(st)
+		tx.rec.packs = s.cfg.Level != nil && s.cfg.Level() >= replication.Level4
 		tx.fp = footprint{reads: hashes{list: []uint64{fpSchema}}}
 	}
 	return tx, nil

@@ -255,7 +255,7 @@ func (tx *Tx) BorrowNodeProperty(id graph.NodeID, key graph.KeyID, buffer *[]gra
 		tx.fp.read(mix(fpNodeProp, uint64(id), tx.keyHash(key)))
 	}
 	s := tx.state.nodes.encoded(uint64(id), key)
-	if s == "" || graph.Kind(s[0]) != graph.KindList || len(s) > borrowedMax {
+	if s == "" || !isList(s[0]) || len(s) > borrowedMax {
 		return tx.value(s)
 	}
 	list := decodeList(tx.unpinned(s), *buffer)

@@ -127,7 +127,7 @@ func (s *state) changedMetadata(t *touched, seen []pair) []pair {
 		key := binary.BigEndian.AppendUint32([]byte{prefixToken, byte(t.kind)}, t.id)
 		pairs = append(pairs, pair{key, []byte(s.tokens[t.kind].name(t.id))})
 	}
-	if t.schema && s.schema.typed() || t.capture {
+	if t.schema && s.schema.typed() || t.capture || t.format {
 		pairs = append(pairs, pair{[]byte{prefixFormat}, []byte{max(s.format, 2)}})
 	}
 	if t.capture || len(t.captured) > 0 {

@@ -32,11 +32,7 @@ func (s Similarity) rounding(v []float32) float32 {
 	if s == Cosine {
 		return cosineRounding
 	}
-	var squares float32
-	for _, x := range v {
-		squares += x * x
-	}
-	return euclideanRounding * squares
+	return float32(euclideanRounding * squaredNorm(v))
 }
 
 // copyKey orders the copies of an original by descending offset.
@@ -45,51 +41,87 @@ func copyKey(original uint32, offset float32, node uint32) string {
 	return string(binary.BigEndian.AppendUint64(key, uint64(^math.Float32bits(offset))<<32|uint64(node)))
 }
 
-// attachCopy makes the new node i a copy if its neighbours, nearest first, include an original for it.
-func (g *Graph) attachCopy(i uint32, v []float32, near []candidate) bool {
-	original, limit := near[0].node, g.cfg.Similarity.rounding(v)
+// attachCopy makes a newcomer a copy if its neighbours, nearest first, include an original for it.
+func (g *Graph) attachCopy(n *newcomer, exact Vectors) bool {
+	near := n.near[0]
+	if len(near) == 0 {
+		return false
+	}
+	original, limit := near[0], g.cfg.Similarity.rounding(n.prepared)
 	if len(near) > g.cfg.M {
 		limit = max(limit, copyShare*near[g.cfg.M].distance)
 	}
-	offset := g.cfg.Similarity.offset(v, g.vector(original))
-	if offset > limit || math.IsInf(float64(limit), 1) {
+	offset, within := g.offsetFrom(original, n, limit, exact)
+	if !within || math.IsInf(float64(limit), 1) {
 		return false
 	}
-	g.set(i, newCopy(g.at(i).id(), original, offset))
-	g.copies.Set(copyKey(original, offset, i), "")
-	if n := g.at(original); !n.is(hasCopies) {
-		g.set(original, n.marked(hasCopies))
+	g.set(n.node, newCopy(n.id, original.node, offset))
+	g.copies.Set(copyKey(original.node, offset, n.node), "")
+	if o := g.at(original.node); !o.is(hasCopies) {
+		g.set(original.node, o.marked(hasCopies))
 	}
 	return true
 }
 
-// offerCopies adds the copies of an original to best. By the triangle inequality none is nearer to v than the original
-// less its offset, so of exact copies only as many are read as best has room for.
-func (g *Graph) offerCopies(v []float32, original candidate, takes func(node) bool, best *shortlist) {
-	prefix := copyKey(original.node, 0, 0)[:4]
-	reach := math.Sqrt(float64(max(0, original.distance)))
-	for c := g.copies.Seek(prefix); c.Next() && c.HasPrefix(prefix); {
+// offsetFrom returns at least the exact offset of a newcomer from a node, and whether the two are within limit. Equal
+// codes always are, since a walk could not tell them apart.
+func (g *Graph) offsetFrom(original candidate, n *newcomer, limit float32, exact Vectors) (offset float32, within bool) {
+	s := g.cfg.Similarity
+	if g.codes == nil {
+		offset = s.offset(n.prepared, g.vector(original.node))
+		return offset, offset <= limit
+	}
+	own, other := headerOf(n.row), headerOf(g.row(original.node))
+	if own.fingerprint == other.fingerprint {
+		return 0, true
+	}
+	between, errors := math.Sqrt(float64(original.distance)), math.Sqrt(s.unit())*(float64(own.error)+float64(other.error))
+	if between-errors > math.Sqrt(float64(limit)) {
+		return 0, false
+	}
+	if exact != nil && n.prepared != nil { // the original may have been replaced since it was linked
+		v := exact(g.at(original.node).id(), nil)
+		if s.prepareInPlace(v) && fingerprintOf(v) == other.fingerprint {
+			offset = s.offset(n.prepared, v)
+			return offset, offset <= limit || original.distance == 0
+		}
+	}
+	return float32((between + errors) * (between + errors)), original.distance <= limit
+}
+
+// offerCopies ranks the copies of an original that is at least floor away. By the triangle inequality none is nearer
+// than the original less its offset, so of exact copies only as many are read as the result has room for.
+func (s *search) offerCopies(original uint32, floor float32) {
+	prefix := copyKey(original, 0, 0)[:4]
+	for c := s.g.copies.Seek(prefix); c.Next() && c.HasPrefix(prefix) && s.err == nil; {
 		tail := c.Uint64(0)
 		i, offset := uint32(tail), math.Float32frombits(^uint32(tail>>32))
-		nearest := original.distance
-		if offset > 0 {
-			gap := max(0, reach-math.Sqrt(float64(offset)))
-			nearest = min(nearest, float32(gap*gap))
-		}
-		if !best.admits(nearest) {
+		if !s.best.admits(closer(floor, offset)) {
 			return
 		}
-		if takes(g.at(i)) {
-			best.offer(candidate{i, g.distance(v, i)})
+		if s.takes(s.g.at(i)) {
+			floor = max(floor, closer(s.rank(i), offset))
 		}
 	}
 }
 
+// closer returns the least distance of a vector that is offset away from one at distance.
+func closer(distance, offset float32) float32 {
+	if offset == 0 {
+		return distance
+	}
+	gap := math.Sqrt(float64(max(0, distance))) - math.Sqrt(float64(offset))
+	if gap > 0 {
+		return float32(gap * gap)
+	}
+	return min(distance, 0)
+}
+
 // LinksCopies reports whether some node's two nearest links lead to copies of it. Such a graph may trap searches and
-// must be built anew. It reads every vector.
+// must be built anew. It is for graphs from DecodeVersion1, and reads every vector.
 func (g *Graph) LinksCopies() bool {
 	s := g.cfg.Similarity
-	for i := range uint32(g.n) {
+	for i := uint32(0); g.codes == nil && int(i) < g.n; i++ {
 		if links := g.at(i).links(0); len(links) >= 2 {
 			v := g.vector(i)
 			limit := max(s.rounding(v), copyShare*s.offset(v, g.vector(links[len(links)-1])))

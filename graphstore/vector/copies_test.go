@@ -45,7 +45,9 @@ func recall(g *Graph, all map[uint64][]float32, k, queries int, query func() []f
 	found := 0
 	for range queries {
 		q := query()
-		kth := g.exact(g.cfg.Similarity.prepare(q), k, func(n node) bool { return !n.is(removed) })[k-1].Score
+		s := g.newSearch(context.Background(), Query{Vector: q, K: k})
+		s.scan()
+		kth := g.cfg.Similarity.score(s.best.farthest())
 		for _, h := range g.Search(q, k, nil) {
 			if v, ok := all[h.ID]; ok && g.cfg.Similarity.Score(q, v) >= kth-1e-6 {
 				found++

@@ -1,16 +1,16 @@
-// Package vector finds the nearest neighbours of a vector: a hierarchical
-// navigable small world graph (HNSW) that forks cheaply.
+// Package vector finds the nearest neighbours of a vector: a hierarchical navigable small world graph (HNSW; Malkov and
+// Yashunin, 2018) that forks cheaply.
 //
-// Data flow. Put links a vector to near ones on each of its levels; the level
-// comes from a hash of its id, so that one order of insertions always makes one
-// graph. Search descends from the top level and keeps the best candidates of
-// the lowest; ids that a filter refuses are walked through but not given. Small
-// graphs are searched one by one, exactly.
+// Data flow. PutAll links a batch of vectors to near ones on each of their levels (insert.go). The level comes from a
+// hash of the id, so one sequence of batches makes one graph, with any number of workers. Find either walks the graph or
+// scans what a filter passes (search.go).
 //
-// Equal and almost equal vectors are linked once, and the others are listed as
-// copies of that one (copies.go). Removed vectors stay as waypoints; Compact
-// builds the graph anew once they are the larger part.
+// A graph holds either its vectors or, if it was trained, only codes of 4 or 8 bits per dimension (quantiser.go). It is
+// then built and walked on the codes, and the caller supplies the exact vectors by which the candidates are ranked.
 //
-// Goroutines: none. A Graph in use by readers must not be changed; Fork it: the
+// Equal and almost equal vectors are linked once, and the others are listed as copies of that one (copies.go). Removed
+// vectors stay as waypoints until the graph is built anew (successor.go).
+//
+// Goroutines: the workers of PutAll, which end with the call. A Graph in use by readers must not be changed; Fork it: the
 // fork copies the pages and links it changes, and shares the rest.
 package vector

@@ -1,6 +1,11 @@
 package vector
 
-import "math"
+import (
+	"math"
+	"slices"
+
+	"graticule/internal/simd"
+)
 
 // Similarity says what makes vectors near.
 type Similarity uint8
@@ -12,76 +17,58 @@ const (
 )
 
 // Valid tells whether a vector can be compared: finite, and for Cosine not zero.
-func (s Similarity) Valid(v []float32) bool {
-	var norm float64
-	for _, x := range v {
-		norm += float64(x) * float64(x)
-	}
-	if len(v) == 0 || math.IsNaN(norm) || math.IsInf(norm, 0) || norm > math.MaxFloat32 {
-		return false
-	}
-	return s != Cosine || norm > 0
+func (s Similarity) Valid(v []float32) bool { return len(v) > 0 && s.validNorm(squaredNorm(v)) }
+
+func (s Similarity) validNorm(squared float64) bool {
+	return squared <= math.MaxFloat32 && (s != Cosine || squared > 0)
 }
 
-// prepare gives the form of a vector that distance takes: of length one for Cosine.
-func (s Similarity) prepare(v []float32) []float32 {
-	if s != Cosine {
-		return v
+// kernelsMin is the length from which the kernels' speed is worth their lower precision.
+const kernelsMin = 32
+
+// moderate reports whether a sum of squares in 32 bits has neither overflowed nor lost digits to underflow.
+func moderate(squared float64) bool { return squared > 1e-20 && squared < 1e30 }
+
+func squaredNorm(v []float32) (sum float64) {
+	if len(v) >= kernelsMin {
+		if quick := float64(simd.Dot32(v, v)); moderate(quick) {
+			return quick
+		}
 	}
-	var norm float64
 	for _, x := range v {
-		norm += float64(x) * float64(x)
+		sum += float64(x) * float64(x)
 	}
-	norm = math.Sqrt(norm)
-	out := make([]float32, len(v))
-	for i, x := range v {
-		out[i] = float32(float64(x) / norm)
+	return sum
+}
+
+// prepare returns the form of a vector that distance takes: of length one for Cosine.
+func (s Similarity) prepare(v []float32) []float32 {
+	v = slices.Clone(v)
+	s.prepareInPlace(v)
+	return v
+}
+
+// prepareInPlace reports whether the vector is Valid.
+func (s Similarity) prepareInPlace(v []float32) bool {
+	squared := squaredNorm(v)
+	switch norm := math.Sqrt(squared); {
+	case s != Cosine:
+	case len(v) >= kernelsMin && moderate(squared):
+		simd.Scale32(v, v, float32(1/norm))
+	default:
+		for i, x := range v {
+			v[i] = float32(float64(x) / norm)
+		}
 	}
-	return out
+	return len(v) > 0 && s.validNorm(squared)
 }
 
 // distance of prepared vectors: smaller is nearer.
 func (s Similarity) distance(a, b []float32) float32 {
-	b = b[:len(a)]
-	var s0, s1, s2, s3 float32
-	i := 0
 	if s == Cosine {
-		for ; i+16 <= len(a); i += 16 { // sums in the same order as the next loop, with fewer bounds checks
-			x, y := (*[16]float32)(a[i:i+16]), (*[16]float32)(b[i:i+16])
-			s0 = s0 + x[0]*y[0] + x[4]*y[4] + x[8]*y[8] + x[12]*y[12]
-			s1 = s1 + x[1]*y[1] + x[5]*y[5] + x[9]*y[9] + x[13]*y[13]
-			s2 = s2 + x[2]*y[2] + x[6]*y[6] + x[10]*y[10] + x[14]*y[14]
-			s3 = s3 + x[3]*y[3] + x[7]*y[7] + x[11]*y[11] + x[15]*y[15]
-		}
-		for ; i+4 <= len(a); i += 4 {
-			s0 += a[i] * b[i]
-			s1 += a[i+1] * b[i+1]
-			s2 += a[i+2] * b[i+2]
-			s3 += a[i+3] * b[i+3]
-		}
-		for ; i < len(a); i++ {
-			s0 += a[i] * b[i]
-		}
-		return 1 - (s0 + s1 + s2 + s3)
+		return 1 - simd.Dot32(a, b)
 	}
-	for ; i+8 <= len(a); i += 8 {
-		x, y := (*[8]float32)(a[i:i+8]), (*[8]float32)(b[i:i+8])
-		d0, d1, d2, d3 := x[0]-y[0], x[1]-y[1], x[2]-y[2], x[3]-y[3]
-		d4, d5, d6, d7 := x[4]-y[4], x[5]-y[5], x[6]-y[6], x[7]-y[7]
-		s0, s1, s2, s3 = s0+d0*d0+d4*d4, s1+d1*d1+d5*d5, s2+d2*d2+d6*d6, s3+d3*d3+d7*d7
-	}
-	for ; i+4 <= len(a); i += 4 {
-		d0, d1, d2, d3 := a[i]-b[i], a[i+1]-b[i+1], a[i+2]-b[i+2], a[i+3]-b[i+3]
-		s0 += d0 * d0
-		s1 += d1 * d1
-		s2 += d2 * d2
-		s3 += d3 * d3
-	}
-	for ; i < len(a); i++ {
-		d := a[i] - b[i]
-		s0 += d * d
-	}
-	return s0 + s1 + s2 + s3
+	return simd.SquaredDistance32(a, b)
 }
 
 // score turns a distance into a score from 0 to 1, the nearer the higher.
@@ -95,4 +82,16 @@ func (s Similarity) score(distance float32) float32 {
 // Score compares two vectors of the same length that are Valid.
 func (s Similarity) Score(a, b []float32) float32 {
 	return s.score(s.distance(s.prepare(a), s.prepare(b)))
+}
+
+// Scorer returns Score for one Valid query and many vectors, which it overwrites. ok is false for a vector that is not
+// Valid or has another length.
+func (s Similarity) Scorer(query []float32) func(v []float32) (score float32, ok bool) {
+	query = s.prepare(query)
+	return func(v []float32) (float32, bool) {
+		if len(v) != len(query) || !s.prepareInPlace(v) {
+			return 0, false
+		}
+		return s.score(s.distance(query, v)), true
+	}
 }

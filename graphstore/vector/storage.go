@@ -67,9 +67,12 @@ func nodeNumber(value string) uint32 {
 	return uint32(i)
 }
 
-func (g *Graph) at(i uint32) node          { return paged.Words[uint32](g.nodes.Get(uint64(i))) }
-func (g *Graph) set(i uint32, n node)      { g.nodes.Set(uint64(i), paged.FromWords(n)) }
-func (g *Graph) vector(i uint32) []float32 { return paged.Words[float32](g.vectors.Get(uint64(i))) }
+func (g *Graph) at(i uint32) node     { return paged.Words[uint32](g.nodes.Get(uint64(i))) }
+func (g *Graph) set(i uint32, n node) { g.nodes.Set(uint64(i), paged.FromWords(n)) }
+func (g *Graph) row(i uint32) string  { return g.vectors.Get(uint64(i)) }
+
+// vector is for graphs without codes.
+func (g *Graph) vector(i uint32) []float32 { return paged.Words[float32](g.row(i)) }
 
 // Place puts an empty graph into a store's page file. Without it the graph stays in memory.
 func (g *Graph) Place(f *paged.File) {
@@ -91,10 +94,25 @@ func (g *Graph) Encode(e *paged.Encoder) {
 	e.Uint(uint64(g.entry))
 	e.Int(g.top + 1)
 	e.Tree(&g.copies)
+	e.Int(g.inherited)
+	var centre []float32
+	if g.codes != nil {
+		centre = g.codes.centre
+	}
+	e.String(paged.FromWords(centre))
 }
 
 // Decode reads what Encode wrote into an empty graph of the same Config.
 func (g *Graph) Decode(d *paged.Decoder) {
+	g.DecodeVersion2(d)
+	g.inherited = d.Int()
+	if centre := paged.Words[float32](d.Text()); centre != nil {
+		g.codes = newQuantiser(centre)
+	}
+}
+
+// DecodeVersion2 reads a graph of a format that has no codes.
+func (g *Graph) DecodeVersion2(d *paged.Decoder) {
 	g.DecodeVersion1(d)
 	g.copies = d.Tree()
 }

@@ -1,6 +1,9 @@
 package vector
 
-import "sync"
+import (
+	"slices"
+	"sync"
+)
 
 // visited is a set of nodes. Its bitmap is reused and only the touched words are cleared, so that a search costs what
 // it visits and not the size of the graph.
@@ -28,6 +31,20 @@ func (s *visited) add(node uint32) bool {
 	*word |= bit
 	s.touched = append(s.touched, node)
 	return true
+}
+
+// addAll returns the new ones of nodes in buf. It has no branch on whether one is new, which would be unpredictable.
+func (s *visited) addAll(nodes, buf []uint32) []uint32 {
+	buf = slices.Grow(buf[:0], len(nodes))[:len(nodes)]
+	n := 0
+	for _, node := range nodes {
+		word := &s.words[node/64]
+		buf[n] = node
+		n += int(^*word >> (node % 64) & 1)
+		*word |= 1 << (node % 64)
+	}
+	s.touched = append(s.touched, buf[:n]...)
+	return buf[:n]
 }
 
 func (s *visited) release() {
