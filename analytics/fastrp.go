@@ -1,6 +1,10 @@
 package analytics
 
-import "math"
+import (
+	"math"
+
+	"graticule/internal/simd"
+)
 
 // FastRPConfig configures FastRP.
 type FastRPConfig struct {
@@ -33,10 +37,10 @@ func FastRP(j *Job, g *Graph, cfg FastRPConfig) [][]float32 {
 			scale := math.Pow(float64(max(g.Degree(Node(u)), 1)), cfg.Normalization)
 			sparseRandom(row[:own], float32(scale), newRandom(cfg.Seed, uint64(cfg.Keys[u])))
 			for f, feature := range cfg.Features {
-				addScaled(row[own:], bases[f], float32(feature(Node(u))))
+				simd.AddScaled32(row[own:], bases[f], float32(feature(Node(u))))
 			}
 			if out[u] = result[u*dim:][:dim:dim]; cfg.SelfInfluence != 0 {
-				addScaled(out[u], row, float32(cfg.SelfInfluence)*inverseNorm(row))
+				simd.AddScaled32(out[u], row, float32(cfg.SelfInfluence)*inverseNorm(row))
 			}
 		}
 	})
@@ -47,11 +51,8 @@ func FastRP(j *Job, g *Graph, cfg FastRPConfig) [][]float32 {
 				row := current[u*dim:][:dim]
 				g.sumRows(Node(u), previous, row)
 				mean, share := 1/float32(max(g.Degree(Node(u)), 1)), float32(weight)*inverseNorm(row)
-				embedding := out[u][:dim]
-				for i, x := range row {
-					embedding[i] += share * x
-					row[i] = mean * x
-				}
+				simd.AddScaled32(out[u], row, share)
+				simd.Scale32(row, row, mean)
 			}
 			j.Advance(hi - lo)
 		})
@@ -79,33 +80,16 @@ func inverseNorm(row []float32) float32 {
 	return 0
 }
 
-func addScaled(sum, row []float32, factor float32) {
-	for i, x := range row[:len(sum)] {
-		sum[i] += factor * x
-	}
-}
-
-// sumRows sets sum to the weighted sum of the rows of u's neighbours. Taking several rows at once overlaps their cache
-// misses and saves stores.
+// sumRows sets sum to the weighted sum of the rows of u's neighbours. It asks for the rows of later relationships early,
+// also those of the next nodes, so that their cache misses overlap.
 func (g *Graph) sumRows(u Node, matrix, sum []float32) {
+	const ahead = 6
 	clear(sum)
-	neighbours, weights := g.Neighbours(u), g.weights(u)
-	row := func(i int) []float32 { return matrix[int(neighbours[i])*len(sum):][:len(sum)] }
-	i := 0
-	for ; weights == nil && i+8 <= len(neighbours); i += 8 {
-		r0, r1, r2, r3, r4, r5, r6, r7 := row(i), row(i+1), row(i+2), row(i+3), row(i+4), row(i+5), row(i+6), row(i+7)
-		for k := range sum {
-			sum[k] += (r0[k] + r1[k] + r2[k] + r3[k]) + (r4[k] + r5[k] + r6[k] + r7[k])
+	weights, targets := g.weights(u), g.Targets[g.Offsets[u]:]
+	for i, v := range g.Neighbours(u) {
+		if i+ahead < len(targets) {
+			simd.Prefetch(matrix[int(targets[i+ahead])*len(sum):][:len(sum)])
 		}
-	}
-	for ; i+3 <= len(neighbours); i += 3 {
-		r0, r1, r2 := row(i), row(i+1), row(i+2)
-		w0, w1, w2 := float32(weights.at(i)), float32(weights.at(i+1)), float32(weights.at(i+2))
-		for k := range sum {
-			sum[k] += w0*r0[k] + w1*r1[k] + w2*r2[k]
-		}
-	}
-	for ; i < len(neighbours); i++ {
-		addScaled(sum, row(i), float32(weights.at(i)))
+		simd.AddScaled32(sum, matrix[int(v)*len(sum):], float32(weights.at(i)))
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"math"
 	"slices"
 	"sync/atomic"
+
+	"graticule/internal/simd"
 )
 
 // KMeansConfig configures KMeans.
@@ -39,17 +41,7 @@ func KMeans(j *Job, points [][]float64, cfg KMeansConfig) (best Clustering) {
 	return best
 }
 
-func squaredDistance(a, b []float64) float64 {
-	var even, odd float64
-	for b = b[:len(a)]; len(a) >= 4 && len(b) >= 4; a, b = a[4:], b[4:] {
-		d0, d1, d2, d3 := a[0]-b[0], a[1]-b[1], a[2]-b[2], a[3]-b[3]
-		even, odd = even+(d0*d0+d2*d2), odd+(d1*d1+d3*d3)
-	}
-	for i, x := range a {
-		even += (x - b[i]) * (x - b[i])
-	}
-	return even + odd
-}
+func squaredDistance(a, b []float64) float64 { return simd.SquaredDistance64(a, b) }
 
 func firstCentroids(j *Job, points [][]float64, cfg KMeansConfig, r *random) (out [][]float64) {
 	switch {

@@ -30,6 +30,33 @@ type KNNResult struct {
 // KNN finds the most similar others of each of n nodes by NN-Descent (Dong, Charikar and Li, 2011), or exactly where
 // comparing all pairs is cheaper. similarity is symmetric and never NaN. Only a run with one worker is repeatable.
 func KNN(j *Job, n int, similarity func(u, v Node) float64, cfg KNNConfig) KNNResult {
+	return KNNBy(j, n, Pairwise(similarity), cfg)
+}
+
+// Measure is a similarity, symmetric and never NaN, that compares one node with many at once.
+type Measure interface {
+	// Of returns the similarity of two nodes.
+	Of(u, v Node) float64
+	// Compare sets out[i] to the similarity of u and others[i].
+	Compare(u Node, others []Node, out []float64)
+	// Prefetch announces nodes that are about to be compared.
+	Prefetch(nodes []Node)
+}
+
+// Pairwise is a Measure that compares one pair at a time.
+type Pairwise func(u, v Node) float64
+
+func (p Pairwise) Of(u, v Node) float64 { return p(u, v) }
+func (p Pairwise) Prefetch([]Node)      {}
+
+func (p Pairwise) Compare(u Node, others []Node, out []float64) {
+	for i, v := range others {
+		out[i] = p(u, v)
+	}
+}
+
+// KNNBy is KNN with a Measure.
+func KNNBy(j *Job, n int, similarity Measure, cfg KNNConfig) KNNResult {
 	cfg.K = min(cfg.K, n-1)
 	if cfg.K <= 0 {
 		return KNNResult{Convergence: Convergence{Converged: true}}
@@ -56,15 +83,18 @@ func KNN(j *Job, n int, similarity func(u, v Node) float64, cfg KNNConfig) KNNRe
 	return out
 }
 
-func exactKNN(j *Job, sources, targets []Node, similarity func(u, v Node) float64, cfg KNNConfig) KNNResult {
+func exactKNN(j *Job, sources, targets []Node, similarity Measure, cfg KNNConfig) KNNResult {
 	pairs := filled(len(sources)*cfg.K, Pair{Similarity: math.Inf(-1)})
 	j.Expect(len(sources))
 	j.each(len(sources), max(1, nodeGrain/(1+len(targets))), func(_, lo, hi int) {
-		best := newBestPairs(cfg.K)
+		best, similarities := newBestPairs(cfg.K), make([]float64, 256)
 		for i, u := range sources[lo:hi] {
-			for _, v := range targets {
-				if s := similarity(u, v); v != u && best.admits(s) {
-					best.add(Pair{u, v, s})
+			for some := range slices.Chunk(targets, len(similarities)) {
+				similarity.Compare(u, some, similarities)
+				for at, v := range some {
+					if s := similarities[at]; v != u && best.admits(s) {
+						best.add(Pair{u, v, s})
+					}
 				}
 			}
 			copy(pairs[(lo+i)*cfg.K:], best.take())
@@ -91,7 +121,7 @@ type neighbourGuard struct {
 type descent struct {
 	KNNConfig
 	job         *Job
-	similarity  func(u, v Node) float64
+	similarity  Measure
 	guards      []neighbourGuard
 	neighbours  []neighbour // K for each node, most similar first
 	comparisons atomic.Int64
@@ -112,7 +142,7 @@ func (d *descent) start() {
 					v = Node(r.below(len(d.guards)))
 				}
 				if v != u {
-					d.offer(u, v, d.similarity(u, v), &r)
+					d.offer(u, v, d.similarity.Of(u, v), &r)
 				}
 			}
 		}
@@ -173,35 +203,73 @@ func (d *descent) iterate(round uint64) int64 {
 	freshOf, oldOf := fresh.transpose(d.job), old.transpose(d.job)
 	var replaced atomic.Int64
 	d.job.each(n, heavyGrain, func(_, lo, hi int) {
-		r := newRandom(d.Seed, round<<32|uint64(lo))
+		w := joiner{descent: d, random: newRandom(d.Seed, round<<32|uint64(lo))}
 		var nodes []Node
-		var updates, comparisons int64
-		join := func(a, b Node) {
-			if a != b {
-				s := d.similarity(a, b)
-				updates += d.offer(a, b, s, &r) + d.offer(b, a, s, &r)
-				comparisons++
-			}
-		}
 		for u := Node(lo); u < Node(hi); u++ {
-			nodes = append(append(nodes[:0], fresh.Neighbours(u)...), r.sample(freshOf.Neighbours(u), samples)...)
-			newcomers := len(nodes)
-			nodes = append(append(nodes, old.Neighbours(u)...), r.sample(oldOf.Neighbours(u), samples)...)
-			for i, a := range nodes[:newcomers] {
-				for _, b := range nodes[i+1:] {
-					join(a, b)
-				}
+			nodes = appendNew(append(nodes[:0], fresh.Neighbours(u)...), w.sample(freshOf.Neighbours(u), samples))
+			if newcomers := len(nodes); newcomers > 0 {
+				nodes = appendNew(appendNew(nodes, old.Neighbours(u)), w.sample(oldOf.Neighbours(u), samples))
+				w.join(nodes, newcomers)
 			}
 		}
 		// Each random join shifts the whole range by one distance: random for every node, and sequential in memory.
-		for i := range min(d.RandomJoins, n) {
-			d.job.tick(i)
-			for u, shift := lo, r.below(n); u < hi; u++ {
-				join(Node(u), Node((u+shift)%n))
+		for done := 0; done < min(d.RandomJoins, n); done += len(nodes) - 1 {
+			d.job.check()
+			nodes = append(nodes[:0], Node(lo))
+			for range min(min(d.RandomJoins, n)-done, 32) {
+				nodes = append(nodes, Node(w.below(n)))
+			}
+			for range hi - lo {
+				w.join(nodes, 1)
+				for i := range nodes {
+					if nodes[i]++; int(nodes[i]) == n {
+						nodes[i] = 0
+					}
+				}
 			}
 		}
-		replaced.Add(updates)
-		d.comparisons.Add(comparisons)
+		replaced.Add(w.updates)
+		d.comparisons.Add(w.compared)
 	})
 	return replaced.Load()
+}
+
+func appendNew(nodes, more []Node) []Node {
+	before := nodes
+	for _, v := range more {
+		if !slices.Contains(before, v) {
+			nodes = append(nodes, v)
+		}
+	}
+	return nodes
+}
+
+// A joiner is the state of one worker in an iteration.
+type joiner struct {
+	*descent
+	random
+	similarities, worst []float64
+	updates, compared   int64
+}
+
+// join compares each of the first nodes with all that follow it, and offers each pair to both.
+func (w *joiner) join(nodes []Node, first int) {
+	w.similarity.Prefetch(nodes)
+	w.similarities, w.worst = slices.Grow(w.similarities[:0], len(nodes))[:len(nodes)], w.worst[:0]
+	for _, v := range nodes {
+		w.worst = append(w.worst, w.guards[v].worst.load()) // it only rises, so a copy is enough to refuse most
+	}
+	for i, a := range nodes[:first] {
+		others, worst := nodes[i+1:], w.worst[i+1:]
+		w.similarity.Compare(a, others, w.similarities)
+		w.compared += int64(len(others))
+		for at, s := range w.similarities[:len(others)] {
+			if s >= w.worst[i] && a != others[at] {
+				w.updates += w.offer(a, others[at], s, &w.random)
+			}
+			if s >= worst[at] && a != others[at] {
+				w.updates += w.offer(others[at], a, s, &w.random)
+			}
+		}
+	}
 }

@@ -18,7 +18,7 @@ func FilteredKNN(j *Job, n int, similarity func(u, v Node) float64, cfg KNNConfi
 	k := min(cfg.K, len(f.Targets))
 	if float64(len(f.Sources))*float64(len(f.Targets)) <= 10*float64(n)*float64(k)*float64(k) {
 		cfg.K = k
-		return exactKNN(j, f.Sources, f.Targets, similarity, cfg)
+		return exactKNN(j, f.Sources, f.Targets, Pairwise(similarity), cfg)
 	}
 	source, target := Places(n, f.Sources), Places(n, f.Targets)
 	if len(f.Targets) == n {

@@ -3,6 +3,8 @@ package analytics
 import (
 	"math"
 	"sync"
+
+	"graticule/internal/simd"
 )
 
 // Node2VecConfig configures Node2Vec.
@@ -133,44 +135,20 @@ const logisticSteps, logisticReach = 2048, 12
 
 // learn moves context towards centre, or with sign -1 away, adds the like move of centre to change, and returns the
 // loss. Workers update vectors without locks: a lost update only adds noise to the gradient (Niu et al., 2011).
-//
-//go:norace
 func learn(centre, context, change []float32, sign, rate float32) float32 {
-	context, change = context[:len(centre)], change[:len(centre)]
-	var s0, s1, s2, s3 float32
-	i := 0
-	for ; i+8 <= len(centre); i += 8 {
-		a, b := (*[8]float32)(centre[i:i+8]), (*[8]float32)(context[i:i+8])
-		s0, s1 = s0+(a[0]*b[0]+a[4]*b[4]), s1+(a[1]*b[1]+a[5]*b[5])
-		s2, s3 = s2+(a[2]*b[2]+a[6]*b[6]), s3+(a[3]*b[3]+a[7]*b[7])
-	}
-	for ; i < len(centre); i++ {
-		s0 += centre[i] * context[i]
-	}
 	place := 0
-	if x := (sign*(s0+s1+s2+s3)/logisticReach + 1) * (logisticSteps / 2); x > 0 {
+	if x := (sign*simd.Dot32(centre, context)/logisticReach + 1) * (logisticSteps / 2); x > 0 {
 		place = int(min(x, logisticSteps-1))
 	}
 	entry := logistic()[place]
 	g := sign * rate * entry[0]
-	for i = 0; i+4 <= len(centre); i += 4 {
-		a, b, c := (*[4]float32)(centre[i:i+4]), (*[4]float32)(context[i:i+4]), (*[4]float32)(change[i:i+4])
-		b0, b1, b2, b3 := b[0], b[1], b[2], b[3]
-		c[0], c[1], c[2], c[3] = c[0]+g*b0, c[1]+g*b1, c[2]+g*b2, c[3]+g*b3
-		b[0], b[1], b[2], b[3] = b0+g*a[0], b1+g*a[1], b2+g*a[2], b3+g*a[3]
-	}
-	for ; i < len(centre); i++ {
-		change[i], context[i] = change[i]+g*context[i], context[i]+g*centre[i]
-	}
+	simd.AddScaled32(change, context, g)
+	simd.AddScaled32(context, centre, g)
 	return entry[1]
 }
 
 // apply adds change to centre, without a lock like learn, and clears it.
-//
-//go:norace
 func apply(centre, change []float32) {
-	for i, x := range change[:len(centre)] {
-		centre[i] += x
-	}
+	simd.AddScaled32(centre, change, 1)
 	clear(change)
 }

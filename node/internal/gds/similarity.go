@@ -166,7 +166,7 @@ func configureKNN(cfg *config, filter pairFilter) task {
 		cfg.fail(invalid("`nodeProperties` must not be empty."))
 	}
 	return task{footprint{perNode: 64 + 32*len(names), perNodeAndWorker: 8, pairsPerNode: c.K}, func(in *input) (result, error) {
-		measures, used := make([]measure, len(names)), fields{}
+		measures, used := make([]analytics.Measure, len(names)), fields{}
 		for i, name := range names {
 			var err error
 			if measures[i], used[name], err = measureOf(in, name, metrics[i]); err != nil {
@@ -179,11 +179,11 @@ func configureKNN(cfg *config, filter pairFilter) task {
 		var found analytics.KNNResult
 		var err error
 		if filter == nil {
-			found = analytics.KNN(in.job, len(in.IDs), meanOf(measures), c)
+			found = analytics.KNNBy(in.job, len(in.IDs), meanOf(measures), c)
 		} else if only.Sources, only.Targets, err = filter(in); err != nil {
 			return result{}, err
 		} else {
-			found = analytics.FilteredKNN(in.job, len(in.IDs), meanOf(measures), c, only)
+			found = analytics.FilteredKNN(in.job, len(in.IDs), meanOf(measures).Of, c, only)
 		}
 		counts := fields{"nodesCompared": len(in.IDs), "nodePairsConsidered": found.Comparisons}
 		return similar(found.Pairs, counts.with(convergence(found.Convergence))), nil
@@ -191,21 +191,25 @@ func configureKNN(cfg *config, filter pairFilter) task {
 }
 
 // measure gives the similarity of two nodes, from 0 to 1, or NaN.
-type measure func(u, v analytics.Node) float64
+type measure = analytics.Pairwise
 
-func meanOf(measures []measure) measure {
-	return func(u, v analytics.Node) (sum float64) {
+// meanOf takes NaN for 0. Only a pairwise measure can give that.
+func meanOf(measures []analytics.Measure) analytics.Measure {
+	if _, pairwise := measures[0].(measure); !pairwise && len(measures) == 1 {
+		return measures[0]
+	}
+	return measure(func(u, v analytics.Node) (sum float64) {
 		for _, m := range measures {
-			if s := m(u, v); s > 0 {
+			if s := m.Of(u, v); s > 0 {
 				sum += s
 			}
 		}
 		return sum / float64(len(measures))
-	}
+	})
 }
 
 // measureOf returns the measure of a property and the name of its metric. The metric "" is the default of its type.
-func measureOf(in *input, name, metric string) (m measure, used string, err error) {
+func measureOf(in *input, name, metric string) (m analytics.Measure, used string, err error) {
 	column, err := in.Column(name)
 	if err != nil {
 		return nil, "", err
@@ -256,15 +260,14 @@ func setMeasure(lists [][]int64, metric string) (measure, string) {
 	}, metric
 }
 
-func vectorMeasure[T analytics.Float](vectors [][]T, metric string) (measure, string) {
+func vectorMeasure[T analytics.Float](vectors [][]T, metric string) (analytics.Measure, string) {
 	switch metric {
 	case "EUCLIDEAN":
-		return func(u, v analytics.Node) float64 { return 1 / (1 + analytics.Distance(vectors[u], vectors[v])) }, metric
+		return measure(func(u, v analytics.Node) float64 { return 1 / (1 + analytics.Distance(vectors[u], vectors[v])) }), metric
 	case "PEARSON":
-		return func(u, v analytics.Node) float64 { return (1 + analytics.Pearson(vectors[u], vectors[v])) / 2 }, metric
+		return measure(func(u, v analytics.Node) float64 { return (1 + analytics.Pearson(vectors[u], vectors[v])) / 2 }), metric
 	}
-	cosine := analytics.Cosines(vectors)
-	return func(u, v analytics.Node) float64 { return min(1, (1+cosine(u, v))/2) }, "COSINE"
+	return analytics.CosineMeasure(vectors), "COSINE"
 }
 
 func checkPresent(in *input, name string, column projection.Column) error {
