@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"graticule/graph"
+	"graticule/internal/simd"
 	"graticule/status"
 )
 
@@ -132,23 +133,24 @@ func vectorDistance(_ *Context, args []graph.Value) (graph.Value, error) {
 		return graph.Null, status.New(status.ArgumentError, "", "The argument `vector1` and `vector2` in the `vector_distance()` function must be of the same dimension.").
 			With("22N38", status.Because("22N04", "Invalid input '`vector1` of dimension %d and `vector2` of dimension %d' for vector1 and vector2. Expected 'vector arguments must be the same dimension'.", len(a), len(b))).Explained("Invalid argument to the function vector_distance().")
 	}
-	var squares, sum, differing float64
-	for i := range a {
-		d := a[i] - b[i]
-		squares += d * d
-		sum += math.Abs(d)
-		if d != 0 {
-			differing++
-		}
-	}
 	switch args[2].AsString() {
 	case "EUCLIDEAN":
-		return single(math.Sqrt(squares)), nil
+		return single(math.Sqrt(simd.SquaredDistance64(a, b))), nil
 	case "EUCLIDEAN_SQUARED":
-		return single(squares), nil
+		return single(simd.SquaredDistance64(a, b)), nil
 	case "MANHATTAN":
+		var sum float64
+		for i := range a {
+			sum += math.Abs(a[i] - b[i])
+		}
 		return single(sum), nil
 	case "HAMMING":
+		var differing float64
+		for i := range a {
+			if a[i]-b[i] != 0 {
+				differing++
+			}
+		}
 		return single(differing), nil
 	case "DOT":
 		return single(-dot(a, b)), nil

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"graticule/graph"
+	"graticule/internal/simd"
 )
 
 func vectors() []Function {
@@ -43,11 +44,7 @@ func vectors() []Function {
 			return (1 + dot(a, b)/math.Sqrt(dot(a, a)*dot(b, b))) / 2
 		}, func(v []float64) bool { n := dot(v, v); return n > 0 && n <= math.MaxFloat32 }),
 		similarity("vector.similarity.euclidean", func(a, b []float64) float64 {
-			var d float64
-			for i := range a {
-				d += (a[i] - b[i]) * (a[i] - b[i])
-			}
-			return 1 / (1 + d)
+			return 1 / (1 + simd.SquaredDistance64(a, b))
 		}, func(v []float64) bool { return len(v) > 0 && dot(v, v) <= math.MaxFloat32 }),
 	}
 }
@@ -66,10 +63,4 @@ func singlePrecision(buf []float64, list []graph.Value) []float64 {
 	return buf
 }
 
-func dot(a, b []float64) float64 {
-	var s float64
-	for i := range a {
-		s += a[i] * b[i]
-	}
-	return s
-}
+func dot(a, b []float64) float64 { return simd.Dot64(a, b) }
