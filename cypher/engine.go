@@ -94,7 +94,7 @@ func (e *Engine) nestedSchema(c *exec.ProcedureContext, text string, params *gra
 	if err != nil || p.kind != Schema {
 		return false, nil // as a query it may use its parameters as variables
 	}
-	if !p.stmt.Explain {
+	if err = c.CheckUse(p.uses); err == nil && !p.stmt.Explain {
 		_, _, err = p.runSchema(c.Graph, p.stmt.Command, params, c.Host())
 	}
 	return true, err
@@ -224,6 +224,9 @@ func (e *Engine) prepare(text string, version int, composite string) (_ *Prepare
 		p.kind = WriteOnly
 	default:
 		p.kind = ReadOnly
+	}
+	if p.plan != nil {
+		p.plan.Uses, p.plan.Explained = p.uses, stmt.Explain
 	}
 	if len(text) > parser.TextMax { // the cache is bounded by count alone
 		return p, nil
@@ -407,6 +410,7 @@ func (p *Prepared) execute(ctx context.Context, env Env) (*Cursor, error) {
 		if len(p.stmt.Shown) > 0 {
 			env.Environment.Show = p.shows(env)
 		}
+		env.Alias = env.Named
 		res, err := p.plan.Start(ctx, env.Environment)
 		if err != nil {
 			return nil, err

@@ -49,7 +49,17 @@ func (c Constituent) Export(v Value) Value {
 		r.VirtualStart, r.VirtualEnd = c.exportEnd(r.VirtualStart), c.exportEnd(r.VirtualEnd)
 		return RelOf(&r)
 	case KindPath:
-		return PathOf(&Path{Nodes: c.ExportAll(nil, v.AsPath().Nodes), Rels: c.ExportAll(nil, v.AsPath().Rels)})
+		p := &Path{Nodes: c.ExportAll(nil, v.AsPath().Nodes), Rels: c.ExportAll(nil, v.AsPath().Rels)}
+		for i, rel := range p.Rels { // the path has the content of their ends
+			r, start, end := rel.AsRel(), p.Nodes[i].AsNode(), p.Nodes[i+1].AsNode()
+			if r.Start != start.ID {
+				start, end = end, start
+			}
+			if r.Start == start.ID && r.End == end.ID {
+				r.VirtualStart, r.VirtualEnd = start, end
+			}
+		}
+		return PathOf(p)
 	case KindList:
 		return List(c.ExportAll(nil, v.AsList()))
 	}

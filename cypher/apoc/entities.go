@@ -13,7 +13,7 @@ import (
 // entityFunctions ask for parts of nodes and relationships: apoc.node.*, apoc.rel.* and apoc.label.*.
 func entityFunctions() []*fn.Function {
 	end := func(of func(start, end graph.Value) graph.Value) body {
-		return func(c *fn.Context, a []graph.Value) (graph.Value, error) { return of(relEnds(c, a[0])), nil }
+		return func(c *fn.Context, a []graph.Value) (graph.Value, error) { return of(relEndIdentities(c, a[0])), nil }
 	}
 	return []*fn.Function{
 		function("apoc.node.id(node :: NODE) :: INTEGER", "The number of the node.", func(_ *fn.Context, a []graph.Value) (graph.Value, error) {

@@ -13,6 +13,13 @@ type Trigger struct {
 	Name, Statement, Phase string
 	Selector, Params       graph.Value
 	Paused                 bool
+	Language               int // the version of Cypher of a statement without a prefix; 0: the database's default
+}
+
+// triggerLanguages is a TriggerStore whose triggers keep their version of Cypher.
+type triggerLanguages interface {
+	// Language returns that of a trigger which the call installs in a database.
+	Language(c *exec.ProcedureContext, database string) int
 }
 
 // TriggerChange returns the triggers of a database after a procedure, and its rows. It may be called again, with
@@ -151,6 +158,9 @@ func (c *triggerCall) install() ([][]graph.Value, error) {
 		return nil, failed("The user database with name '%s' does not exist", c.database)
 	}
 	t, err := c.definition()
+	if store, ok := c.store.(triggerLanguages); ok {
+		t.Language = store.Language(c.ProcedureContext, c.database)
+	}
 	if err == nil {
 		err = c.store.Check(c.ProcedureContext, c.database, t)
 	}

@@ -7,6 +7,7 @@ import (
 	"graticule/cypher/exec"
 	"graticule/cypher/fn"
 	"graticule/graph"
+	"graticule/status"
 )
 
 // entityBytes is the memory of an entity in a set or of a virtual one, beside its properties.
@@ -72,7 +73,18 @@ func relType(c *fn.Context, rel graph.Value) string {
 	return c.Entities.RelationshipType(rel.RelID())
 }
 
+// relEnds returns the ends of a relationship. In the outer scope of a composite database it ends the statement if their
+// content is not at hand, because they would pass for nodes without labels and properties.
 func relEnds(c *fn.Context, rel graph.Value) (start, end graph.Value) {
+	if r := rel.AsRel(); r != nil && r.Database != "" && (r.VirtualStart == nil || r.VirtualEnd == nil) {
+		panic(status.New(status.UnsupportedOperation, "42NA1", "Graph access operations are not supported on composite "+
+			"databases. The nodes of a relationship are only known within its USE: call the function there, or return a path."))
+	}
+	return relEndIdentities(c, rel)
+}
+
+// relEndIdentities is relEnds for callers that need only the ids.
+func relEndIdentities(c *fn.Context, rel graph.Value) (start, end graph.Value) {
 	if rel.IsVirtual() || describesDeleted(rel) {
 		return rel.AsRel().Endpoints()
 	}
@@ -170,7 +182,7 @@ func (c *call) virtualPaths(paths []graph.Value) (out []graph.Value, err error) 
 		for i, r := range p.Rels {
 			if copies[r.RelID()].IsNull() {
 				from, to := clone.Nodes[i], clone.Nodes[i+1]
-				if start, _ := relEnds(f, r); start.NodeID() != p.Nodes[i].NodeID() {
+				if start, _ := relEndIdentities(f, r); start.NodeID() != p.Nodes[i].NodeID() {
 					from, to = to, from
 				}
 				properties, _ := f.Properties(r) // read above

@@ -29,6 +29,10 @@ type Plan struct {
 	Calls   []Call   // of procedures, and of functions that may read the whole graph
 	prepare func(text string) (*Plan, error)
 
+	// What a procedure must heed when it runs the plan.
+	Uses      []string // graphs that USE names
+	Explained bool     // it begins with EXPLAIN
+
 	userFunctions []string  // that it calls
 	independent   []*remote // fragments that start with it
 }

@@ -77,6 +77,18 @@ func (c *ProcedureContext) ImportDir() string { return c.run.env.Imports.Dir }
 // Host returns the transaction of the call; it may be nil.
 func (c *ProcedureContext) Host() Host { return c.run.env.Host }
 
+// CheckUse refuses the USE clauses of a statement that the procedure is to run, unless they name the database of the call.
+func (c *ProcedureContext) CheckUse(graphs []string) error {
+	env := c.run.env
+	for _, name := range graphs {
+		if env.Database != "" && !strings.EqualFold(name, env.Database) && (env.Alias == nil || !env.Alias(name)) {
+			return status.New(status.ProcedureCallFailed, "42NA5", "A procedure runs its statements on the database of the "+
+				"call, '%s', so it cannot follow USE %s. Put the USE before the CALL.", env.Database, name)
+		}
+	}
+	return nil
+}
+
 // Prepare compiles a query without running it.
 func (c *ProcedureContext) Prepare(text string) (*Plan, error) { return c.run.prepare(text) }
 
@@ -100,6 +112,20 @@ func (c *ProcedureContext) stream(env *Environment, g Graph, writes bool, text s
 	plan, err := c.run.prepare(text)
 	if err != nil {
 		return nil, err
+	}
+	if err := c.CheckUse(plan.Uses); err != nil {
+		return nil, err
+	}
+	if plan.Explained {
+		return &Rows{Columns: plan.Columns}, nil
+	}
+	if plan.Alone && env.inBatch {
+		return nil, nestedBatches("A statement with batches of its own")
+	}
+	if host, ok := env.Host.(interface{ MayRunBatches() error }); ok && plan.Alone {
+		if err := host.MayRunBatches(); err != nil {
+			return nil, err
+		}
 	}
 	if plan.Writes && !writes {
 		return nil, status.New(status.Forbidden, "50N42", "Writing in read access mode not allowed. Use the procedure's writing twin.")

@@ -43,6 +43,9 @@ func (p *Procedure) In(version int) *Procedure {
 
 // rows calls the procedure and passes its rows to emit.
 func (p *Procedure) rows(r *run, yields *[]string, args []graph.Value, emit func(row []graph.Value) error) error {
+	if r.env.inBatch && p.Batches && strings.HasPrefix(p.Name, "apoc.periodic.") {
+		return nestedBatches(p.Name)
+	}
 	if p.Stream != nil {
 		c := r.procedureContext()
 		c.yields = yields

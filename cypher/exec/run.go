@@ -25,6 +25,7 @@ type Environment struct {
 	Database    string // its name, "" when USE is not looked at
 	Server      any    // passed to procedures
 	Imports     Imports
+	Alias       func(name string) bool // whether a name is another one of the database; may be nil
 	// Show gives the columns and rows of SHOW and TERMINATE commands within a query.
 	Show func(ctx context.Context, cmd ast.Command) (columns []string, rows [][]graph.Value, err error)
 
@@ -34,6 +35,8 @@ type Environment struct {
 	Workers *Workers    // that may help; nil: there are none
 
 	Scheduler Scheduler // nil: the run never waits for its turn
+
+	inBatch bool // of CALL IN TRANSACTIONS
 }
 
 // Scheduler hears at short intervals that a run is at work, and may make it wait. Concurrent inner transactions call it

@@ -65,6 +65,11 @@ func (c *compiler) inTransactions(t *ast.InTransactions, plan *queryPlan, result
 	}
 }
 
+// nestedBatches refuses what would commit apart from a batch, and so again when that is retried.
+func nestedBatches(what string) error {
+	return status.New(status.TransactionStartFailed, "42N58", "%s cannot run within 'CALL { ... } IN TRANSACTIONS'.", what)
+}
+
 // reported names the variable of REPORT STATUS.
 func reported(t *ast.InTransactions) []string {
 	if t.Status == nil {
@@ -195,6 +200,8 @@ type batch struct {
 	counters Counters
 	err      error
 	panicked any
+	reached  int    // the row that the last attempt got to
+	rest     *batch // the rows from the first one that writes to another constituent
 }
 
 func (s *batchSink) push(f frame) error {
@@ -244,9 +251,11 @@ func (s *batchSink) abandonOn(err error) error {
 }
 
 func (s *batchSink) count(b *batch) {
-	if b.err == nil && b.id != "" {
-		s.r.committed++
-		s.r.counters.Add(&b.counters)
+	for ; b != nil; b = b.rest {
+		if b.err == nil && b.id != "" {
+			s.r.committed++
+			s.r.counters.Add(&b.counters)
+		}
 	}
 }
 
@@ -272,7 +281,7 @@ func (s *batchSink) flush() error {
 	ended := make(chan *batch, 1)
 	s.running = append(s.running, ended)
 	if most <= 1 {
-		s.attempts(b, patience)
+		s.parts(b, patience)
 		ended <- b
 	} else {
 		go func() {
@@ -282,7 +291,7 @@ func (s *batchSink) flush() error {
 				}
 				ended <- b
 			}()
-			s.attempts(b, patience)
+			s.parts(b, patience)
 		}()
 	}
 	for int64(len(s.running)) >= max(most, 1) {
@@ -301,15 +310,38 @@ func (s *batchSink) finish() error {
 		_ = s.abandonOn(b.err)
 		panic(b.panicked)
 	}
-	if b.err == nil {
-		s.count(b)
-	} else {
-		if s.onError != "CONTINUE" && s.onError != "BREAK" || s.r.ctx.Err() != nil {
-			return b.err
+	for s.count(b); b != nil; b = b.rest {
+		if b.err != nil {
+			if s.onError != "CONTINUE" && s.onError != "BREAK" || s.r.ctx.Err() != nil {
+				return b.err
+			}
+			s.broken = s.onError == "BREAK"
 		}
-		s.broken = s.onError == "BREAK"
+		if err := s.handOn(b); err != nil {
+			return err
+		}
 	}
-	return s.handOn(b)
+	return nil
+}
+
+// parts runs a batch, in several transactions if its rows turn out to write to several constituents.
+func (s *batchSink) parts(b *batch, patience time.Duration) {
+	for ; b != nil; b = b.rest {
+		if s.attempts(b, patience); b.err != nil && s.onError != "CONTINUE" {
+			return
+		}
+	}
+}
+
+// split ends a batch before the row that it has reached, if that has failed by writing to a second constituent, which a
+// condition may have chosen. It reports whether it did.
+func (b *batch) split(err error) bool {
+	i := b.reached
+	if e := status.As(err); i == 0 || e == nil || e.GQLStatus != "42N03" {
+		return false
+	}
+	b.rows, b.rest = b.rows[:i:i], &batch{rows: b.rows[i:], rest: b.rest}
+	return true
 }
 
 // handOn gives the rows of a batch to the next operator, with the report.
@@ -412,6 +444,9 @@ func (s *batchSink) attempt(b *batch) error {
 		if s.r.ctx.Err() != nil {
 			return context.Cause(s.r.ctx)
 		}
+		if b.split(err) {
+			return s.attempt(b)
+		}
 		return tx.Failure(err)
 	}
 	return tx.Commit(s.r.ctx)
@@ -425,13 +460,16 @@ func (s *batchSink) solve(tx InnerTransaction, b *batch) error {
 	if composite, ok := tx.(InnerComposite); ok {
 		env.Host = composite.Host()
 	}
+	env.inBatch = true
 	inner := newRun(s.r.ctx, &env)
+	inner.prepare, inner.depth = s.r.prepare, s.r.depth
 	defer inner.closeFiles()
 	inner.graph, inner.width, inner.writes, inner.context.Version = tx.Graph(), s.r.width, true, s.r.context.Version
 	ahead := inner.startAhead(s.plan.ahead, b.rows)
 	defer ahead.close()
 	for i, f := range b.rows {
 		ahead.at(i)
+		b.reached = i
 		if !s.plan.returns {
 			if err := s.plan.run(inner, slices.Clone(f), func(frame) error { return nil }); err != nil {
 				return err

@@ -72,15 +72,20 @@ func (c *cutter) outerExpression(e ast.Expr) {
 				identify(e)
 			case *ast.Call:
 				switch name := functionName(e); {
-				case name == "id" || name == "elementid":
+				case name == "id" || name == "elementid" || name == "apoc.node.id":
 					identify(e)
-				case (name == "startnode" || name == "endnode") && !identified[e], c.cfg.FunctionNeedsGraph(name):
+				case isEnd(name) && !identified[e], c.cfg.FunctionNeedsGraph(name):
 					c.refuse(e, graphAccess())
 				}
 			}
 			return true
 		},
 	}.expression(e)
+}
+
+func isEnd(function string) bool {
+	function = strings.TrimPrefix(function, "apoc.rel.")
+	return function == "startnode" || function == "endnode"
 }
 
 func isAggregate(e ast.Expr) bool {
