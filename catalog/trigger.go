@@ -6,6 +6,8 @@ type Trigger struct {
 	Statement string `json:"statement"`
 	Phase     string `json:"phase"` // before, after, afterAsync or rollback
 	Paused    bool   `json:"paused,omitempty"`
+	// Language is the version of Cypher of a statement without a prefix; 0: the database's default.
+	Language int `json:"language,omitzero" level:"4"`
 	// Selector and Params are maps in PackStream, as they were given. Selector may be null, and is only shown.
 	Selector []byte `json:"selector"`
 	Params   []byte `json:"params"`

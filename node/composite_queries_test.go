@@ -286,8 +286,10 @@ func (s *shop) testBatches(t *testing.T, session neo4j.SessionWithContext) {
 		"USE shop.eu MATCH (c:Copy) RETURN count(c)", "[[15]]",
 	)
 	key := neo4j.WithTxMetadata(map[string]any{"idempotencyKey": "k"})
-	wantPrinted(t, "with a key", s.outcome(session, load+"CREATE (:Keyed) } IN TRANSACTIONS OF 1 ROW", key), "[]")
-	s.expect(t, session, eachShard+"MATCH (k:Keyed) RETURN k } RETURN count(k)", "[[15]]")
+	if got := s.outcome(session, load+"CREATE (:Keyed) } IN TRANSACTIONS OF 1 ROW", key); !strings.Contains(got, "idempotencyKey cannot") {
+		t.Errorf("with a key: %s", got)
+	}
+	s.expect(t, session, eachShard+"MATCH (k:Keyed) RETURN k } RETURN count(k)", "[[0]]")
 }
 
 func (s *shop) testStreams(t *testing.T) {

@@ -23,6 +23,8 @@ func (n *Node) openTriggers() []*exec.Procedure {
 		},
 		Transact: n.sessions.TransactForTrigger,
 		Log:      n.local.Log,
+		Runs:     n.local.Metrics.TriggerRuns,
+		Waiting:  n.local.Metrics.TriggersWaiting,
 	})
 	return apoc.TriggerProcedures(admin.Triggers{Service: &n.admin, Runner: n.sessions.Triggers, Allowed: n.cfg.Triggers})
 }

@@ -24,7 +24,7 @@ const (
 	Direct Origin = iota
 	// Routed is a transaction of another server's client. That server accounts for it.
 	Routed
-	// Forwarded is a single contended update of another server's client.
+	// Forwarded is a trigger, or a contended update that a server up to 0.3.0 has sent.
 	Forwarded
 )
 

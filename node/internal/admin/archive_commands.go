@@ -198,6 +198,7 @@ func (a *administration) alterWithArchives(cmd *ast.AlterDatabase) (outcome, err
 	if d.Archive, err = a.alterArchive(d, archiver.OwnerOf(a.state, d), options); err != nil {
 		return outcome{}, err
 	}
+	a.keepTriggerLanguages(d)
 	a.reseal(d)
 	out.fences = cmd.Access == "READ ONLY"
 	out.awaitsArchive = d.Archive.URI != before || cmd.Access == "READ ONLY"

@@ -26,6 +26,8 @@ type Caller interface {
 	DisableReplay()
 	// SetSystemPosition sets the position in the system database that the transaction's bookmark covers.
 	SetSystemPosition(replication.Position)
+	// MayChangeCatalog refuses a transaction whose metadata would have no effect on a command.
+	MayChangeCatalog() error
 
 	// Transactions and Terminate give the rows of SHOW and TERMINATE TRANSACTIONS.
 	Transactions(ids []string) [][]graph.Value

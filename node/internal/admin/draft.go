@@ -78,6 +78,9 @@ const draftMax = peer.CallMax / 2
 // carryOut thinks a command out. Its changes are made at once or, in an explicit
 // transaction, with the commit.
 func (c *commander) carryOut(ctx context.Context, think func(*administration) (outcome, error)) (outcome, error) {
+	if err := c.t.MayChangeCatalog(); err != nil {
+		return outcome{}, err
+	}
 	c.n.System.CatchUp(ctx)
 	d, s := c.t.Draft(), &step{think: think}
 	if d == nil {

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"reflect"
 	"slices"
@@ -59,7 +60,7 @@ func (s Triggers) List(c *exec.ProcedureContext, database string) ([]apoc.Trigge
 func decodeTriggers(stored []catalog.Trigger) (out []apoc.Trigger) {
 	for _, t := range stored {
 		out = append(out, apoc.Trigger{
-			Name: t.Name, Statement: t.Statement, Phase: t.Phase, Paused: t.Paused,
+			Name: t.Name, Statement: t.Statement, Phase: t.Phase, Paused: t.Paused, Language: t.Language,
 			Selector: trigger.Decode(t.Selector), Params: trigger.Decode(t.Params),
 		})
 	}
@@ -69,7 +70,7 @@ func decodeTriggers(stored []catalog.Trigger) (out []apoc.Trigger) {
 func encodeTriggers(triggers []apoc.Trigger) (out []catalog.Trigger) {
 	for _, t := range triggers {
 		out = append(out, catalog.Trigger{
-			Name: t.Name, Statement: t.Statement, Phase: t.Phase, Paused: t.Paused,
+			Name: t.Name, Statement: t.Statement, Phase: t.Phase, Paused: t.Paused, Language: t.Language,
 			Selector: peer.Encoding.Append(nil, t.Selector), Params: peer.Encoding.Append(nil, t.Params),
 		})
 	}
@@ -86,7 +87,30 @@ func (s Triggers) Check(c *exec.ProcedureContext, database string, t apoc.Trigge
 	if d == nil {
 		return adminFailure(catalog.ErrDatabaseNotFound)
 	}
-	return s.Runner.Check(t.Statement, t.Phase, d.Language)
+	return s.Runner.Check(t.Statement, t.Phase, cmp.Or(t.Language, d.Language))
+}
+
+// Language returns the version of Cypher that the call states, or else the present default of the database. That of
+// system, where the call runs, would say nothing about the trigger.
+func (s Triggers) Language(c *exec.ProcedureContext, database string) int {
+	state := s.commander(c).view()
+	d := state.Find(database)
+	if d == nil || state.Level() < replication.Level4 {
+		return 0
+	}
+	return cmp.Or(c.Server.(interface{ StatedLanguage() int }).StatedLanguage(), d.Language, 5)
+}
+
+// keepTriggerLanguages gives the triggers without a version of Cypher the one they had, if d has a new default.
+func (a *administration) keepTriggerLanguages(d *catalog.Database) {
+	old := a.state.ByID(d.ID)
+	if old.Language == d.Language || a.state.Level() < replication.Level4 {
+		return
+	}
+	d.Triggers = slices.Clone(d.Triggers)
+	for i := range d.Triggers {
+		d.Triggers[i].Language = cmp.Or(d.Triggers[i].Language, old.Language, 5)
+	}
 }
 
 // Change implements apoc.TriggerStore.

@@ -1,6 +1,7 @@
 package composite
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"sync/atomic"
@@ -29,7 +30,6 @@ type Options struct {
 	ReadOnly  bool
 	Reads     Reads
 	Bookmarks []string
-	Inner     bool // it is one of CALL IN TRANSACTIONS
 }
 
 // Reads says when a transaction on a constituent makes sure that its snapshot is current, where a transaction on that
@@ -53,6 +53,8 @@ type Child interface {
 	Snapshot() string
 	// Commit returns the bookmark. An auto-commit statement has committed with its last row.
 	Commit() (string, error)
+	// Duplicate reports after Commit whether the idempotency key had been committed before.
+	Duplicate() bool
 	// Rollback may follow Commit.
 	Rollback()
 }
@@ -71,7 +73,9 @@ type child struct {
 	options Options
 	ctx     context.Context
 	cancel  context.CancelFunc
-	results int // of whole statements, that are open
+	results int        // of whole statements, that are open
+	manages bool       // it may have changed the catalog, and so must commit even if it is not the writer
+	began   *graph.Map // the metadata of the composite's transaction when the child was made
 
 	turn    chan struct{}          // full while someone has it
 	waiting atomic.Int32           // for the turn
@@ -138,14 +142,31 @@ func (c *child) closeStreams() bool {
 	return len(c.streams) > 0
 }
 
-func (c *child) commit() (string, error) {
+// commit gives the transaction the metadata, if that has been replaced meanwhile, and commits it.
+func (c *child) commit(metadata *graph.Map) (string, error) {
 	c.closeStreams()
 	c.pumps.Wait()
 	if c.err != nil || c.tx == nil {
 		return "", c.err
 	}
+	if metadata != c.began && c.options.Mode != txn.AutoCommit {
+		if err := c.setMetadata(metadata); err != nil {
+			return "", c.named(err)
+		}
+	}
 	bookmark, err := c.tx.Commit()
 	return bookmark, c.named(err)
+}
+
+func (c *child) setMetadata(metadata *graph.Map) error {
+	params := graph.NewMap(1)
+	params.Put("metadata", graph.MapOf(metadata))
+	rows, err := c.tx.Run("CALL tx.setMetaData($metadata)", params, -1)
+	if err != nil {
+		return err
+	}
+	_, err = rows.Fetch(c.ctx, -1, func([]graph.Value) error { return nil })
+	return cmp.Or(err, rows.Close(c.ctx))
 }
 
 // close ends the transaction without waiting for a constituent that is slow or gone.

@@ -3,6 +3,7 @@ package composite
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"graticule/cypher/exec"
@@ -19,6 +20,7 @@ type host struct {
 	*Transaction
 	statement txn.Statement
 	counters  counters
+	warnings  *warnings // shared with inner transactions
 }
 
 var (
@@ -98,7 +100,19 @@ func (h *host) Start(call exec.FragmentCall) (exec.FragmentRows, error) {
 	if err != nil {
 		return nil, err
 	}
+	ch.manages = ch.manages || h.manages()
 	return h.startStream(ch, call), nil
+}
+
+// managing are the prefixes of the procedures that change the catalog, or run a statement that may.
+var managing = []string{"dbms.", "apoc.trigger.", "apoc.cypher.", "apoc.when", "apoc.case", "apoc.do."}
+
+// manages reports whether the statement may change the catalog.
+func (h *host) manages() bool {
+	return slices.ContainsFunc(h.statement.Calls(), func(c exec.Call) bool {
+		name := strings.ToLower(c.Name)
+		return slices.ContainsFunc(managing, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
+	})
 }
 
 // parameters returns those of the statement that text may name, and the directory if it is needed.
@@ -124,6 +138,9 @@ func (h *host) parameters(text string, directory bool) *graph.Map {
 
 // Begin starts a transaction of CALL IN TRANSACTIONS, with children of its own.
 func (h *host) Begin(context.Context) (exec.InnerTransaction, error) {
+	if err := h.scope.MayCommitApart(txn.Batches); err != nil {
+		return nil, err
+	}
 	if h.writer.Load() != nil { // its locks would hold up the inner transactions
 		return nil, status.New(status.TransactionStartFailed, "25N01",
 			"A query with 'CALL { ... } IN TRANSACTIONS' cannot follow writes in its transaction.")
@@ -132,8 +149,9 @@ func (h *host) Begin(context.Context) (exec.InnerTransaction, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := &Transaction{scope: h.scope, server: h.server, directory: h.directory, ledger: h.ledger, inner: true}
-	return &inner{outer: h, host: &host{Transaction: t, statement: h.statement}, empty: empty, id: h.scope.Activity.InnerID()}, nil
+	t := &Transaction{scope: h.scope, server: h.server, directory: h.directory, ledger: h.ledger}
+	own := &host{Transaction: t, statement: h.statement, warnings: h.warnings}
+	return &inner{outer: h, host: own, empty: empty, id: h.scope.Activity.InnerID()}, nil
 }
 
 // inner is one transaction of CALL IN TRANSACTIONS. The query engine retries it.

@@ -16,6 +16,7 @@ type outerResult struct {
 
 func (h *host) runOuter() (txn.Result, error) {
 	s := h.statement
+	h.warnings = &warnings{}
 	for _, name := range s.Cut().Names { // a wrong name is an error even if no row reaches it
 		if _, err := h.Resolve(fragment.Direct, name); err != nil {
 			return nil, status.InVersion(s.Version(), err)
@@ -55,5 +56,9 @@ func (r *outerResult) Discard() error {
 func (r *outerResult) Summary() bolt.Summary {
 	sum := r.Result.Summary()
 	sum.Counters = r.host.counters.total()
+	sum.Notifications = r.host.warnings.after(sum.Notifications)
+	if r.host.repeated && r.host.scope.Mode == txn.AutoCommit {
+		sum.Notifications = append(sum.Notifications, txn.AlreadyCommitted())
+	}
 	return sum
 }

@@ -94,7 +94,9 @@ func (s *stream) pump(params *graph.Map) (err error) {
 			return c.failed(err)
 		}
 		if !more {
-			s.host.counters.add(rows.Summary().Counters)
+			sum := rows.Summary()
+			s.host.counters.add(sum.Counters)
+			s.host.warnings.add(sum.Notifications)
 			return nil
 		}
 		c.release()

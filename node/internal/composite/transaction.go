@@ -18,10 +18,10 @@ type Transaction struct {
 	server    Server
 	directory *Directory
 	ledger    *ledger
-	inner     bool // it is one of CALL IN TRANSACTIONS
 
 	children map[*constituent]*child
 	writer   atomic.Pointer[child] // inner transactions look at it
+	repeated bool                  // the writer's idempotency key had been committed before
 }
 
 // New begins a transaction. It touches no constituent before a statement does. bookmarks must not change.
@@ -58,8 +58,9 @@ func (t *Transaction) child(c *constituent, options Options, writes bool) (*chil
 	}
 	ch := t.children[c]
 	if ch == nil {
-		options.Bookmarks, options.Inner = t.ledger.required(c.database.ID), t.inner
+		options.Bookmarks = t.ledger.required(c.database.ID)
 		ch = &child{constituent: c, server: t.server, options: options, turn: make(chan struct{}, 1)}
+		ch.began = t.scope.Activity.Metadata()
 		ch.ctx, ch.cancel = context.WithCancel(t.scope.Context)
 		if t.children == nil {
 			t.children = map[*constituent]*child{}
@@ -81,31 +82,41 @@ func (t *Transaction) renew() {
 		ch.mu.Lock()
 		idle := len(ch.streams) == 0
 		ch.mu.Unlock()
-		if idle && ch.results == 0 && ch != t.writer.Load() {
+		if idle && ch.results == 0 && !ch.manages && ch != t.writer.Load() {
 			ch.close()
 			delete(t.children, c)
 		}
 	}
 }
 
-// Commit implements txn.Transaction. Only the writer's commit has an effect, so readers are not waited for if there is
-// one.
+// Commit implements txn.Transaction. Changes of the catalog come first, as on any database. After those only the
+// writer's commit has an effect, so readers are not waited for if there is one.
 func (t *Transaction) Commit() error {
-	if writer := t.writer.Load(); writer != nil {
-		bookmark, err := writer.commit()
+	writer := t.writer.Load()
+	for _, ch := range t.children {
+		if ch.manages && ch != writer {
+			bookmark, err := ch.commit(ch.began)
+			if t.ledger.add(bookmark, true); err != nil {
+				return err
+			}
+		}
+	}
+	if writer != nil {
+		bookmark, err := writer.commit(t.scope.Activity.Metadata())
 		t.ledger.add(bookmark, true)
+		t.repeated = err == nil && writer.tx != nil && writer.tx.Duplicate()
 		return err
 	}
 	var pending []*child
 	for _, ch := range t.children {
-		if ch.options.Mode == txn.AutoCommit || ch.options.Reads == AtCommit && !ch.options.ReadOnly {
+		if !ch.manages && (ch.options.Mode == txn.AutoCommit || ch.options.Reads == AtCommit && !ch.options.ReadOnly) {
 			pending = append(pending, ch)
 		}
 	}
 	errs := make([]error, len(pending))
 	confirm := func(i int) {
 		var bookmark string
-		bookmark, errs[i] = pending[i].commit()
+		bookmark, errs[i] = pending[i].commit(pending[i].began)
 		t.ledger.add(bookmark, false)
 	}
 	var others sync.WaitGroup

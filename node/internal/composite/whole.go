@@ -34,6 +34,7 @@ func (h *host) runWhole() (txn.Result, error) {
 	if err != nil {
 		return nil, status.InVersion(s.Version(), err)
 	}
+	ch.manages = ch.manages || h.manages()
 	text, params := whole.Body, s.Params
 	if cmp.Or(c.database.Language, 5) != s.Version() {
 		text = fmt.Sprintf("CYPHER %d %s", s.Version(), text)

@@ -24,6 +24,11 @@ type Metrics struct {
 	Admission  *prometheus.HistogramVec
 	Reruns     *prometheus.CounterVec
 	Failures   *prometheus.CounterVec
+
+	// Forget leaves these, because triggers follow a database that has moved away.
+	TriggerRuns     *prometheus.CounterVec
+	TriggersWaiting *prometheus.GaugeVec
+
 	Logins     prometheus.Counter
 	Routed     prometheus.Counter
 	Syncs      prometheus.Histogram
@@ -58,6 +63,12 @@ func NewMetrics() Metrics {
 		}, []string{"database"}),
 		Reruns: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "graticule_transaction_reruns_total", Help: "Transactions that this server has run again by itself because of a newer commit, each time.",
+		}, []string{"database"}),
+		TriggerRuns: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "graticule_trigger_runs_total", Help: "Runs of after, afterAsync and rollback triggers: succeeded, failed or dropped.",
+		}, []string{"database", "phase", "outcome"}),
+		TriggersWaiting: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+			Name: "graticule_triggers_waiting", Help: "Transactions whose after, afterAsync or rollback triggers have not ended.",
 		}, []string{"database"}),
 		Failures: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "graticule_failures_total", Help: "Errors that clients of this server were told, by status code.",
@@ -127,6 +138,7 @@ func (m *Metrics) Forget(database string) {
 func (m *Metrics) Registry(more ...prometheus.Collector) *prometheus.Registry {
 	r := prometheus.NewRegistry()
 	r.MustRegister(m.Statements, m.commits, m.refusals, m.Reruns, m.Admission, m.Failures, m.Logins, m.Routed, m.Syncs, m.Backups, m.Checked, m.CheckedAt, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	r.MustRegister(m.TriggerRuns, m.TriggersWaiting)
 	for _, rebuilt := range []string{"file", "pages", "store"} { // so that the first damage is an increase
 		m.Damage.WithLabelValues(rebuilt)
 	}

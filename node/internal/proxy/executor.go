@@ -21,6 +21,9 @@ type Session interface {
 	Begin(ctx context.Context, cfg bolt.TxConfig) (bolt.Transaction, error)
 }
 
+// Deduplicator is a bolt.Transaction that knows whether its idempotency key had been committed before.
+type Deduplicator interface{ Duplicate() bool }
+
 // Accepted is the executor's answer to a Request that it can serve.
 type Accepted struct {
 	Session  Session
@@ -148,7 +151,8 @@ func (e *execution) handle(ctx context.Context, f frame) (reply, error) {
 		tx := e.tx
 		e.tx = nil
 		bookmark, err := tx.Commit(ctx)
-		return reply{Bookmark: bookmark}, err
+		d, ok := tx.(Deduplicator)
+		return reply{Bookmark: bookmark, Duplicate: ok && d.Duplicate()}, err
 	}
 	return reply{}, fmt.Errorf("%w %q", errProtocol, f.kind)
 }

@@ -39,3 +39,10 @@ func TestPauseEndsAFetchEarly(t *testing.T) {
 		t.Fatalf("%d rows, more %v, error %v", rows, more, err)
 	}
 }
+
+func TestGoldenLevel4Frames(t *testing.T) {
+	golden.CheckJSON(t, "level4.golden", map[string]any{
+		"trigger":   &Request{Database: "d1", Trigger: 25},
+		"duplicate": &reply{Bookmark: "b", Duplicate: true},
+	})
+}

@@ -51,6 +51,7 @@ type Transaction struct {
 	paused   int64 // the last of them that was paused
 	snapshot string
 	wrote    bool
+	repeated bool  // see Duplicate
 	inDoubt  bool  // a request that may commit was sent
 	err      error // that ended the stream
 }
@@ -127,8 +128,12 @@ func (t *Transaction) Commit() (string, error) {
 		return "", err
 	}
 	r, err := t.await(nil)
+	t.repeated = r.Duplicate
 	return r.Bookmark, err
 }
+
+// Duplicate reports after Commit whether the idempotency key had been committed before.
+func (t *Transaction) Duplicate() bool { return t.repeated }
 
 // send sends a request. If the stream has failed, the await that follows says so.
 func (t *Transaction) send(kind byte, payload []byte, mayCommit bool) error {

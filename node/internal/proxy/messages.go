@@ -54,6 +54,9 @@ type Request struct {
 	// Constituent is a composite.Reads if the transaction is part of one on a composite database; from format level 3.
 	Constituent string `json:"constituent,omitempty"`
 
+	// Trigger is the version of Cypher of a trigger, which runs as the server itself; from format level 4.
+	Trigger int `json:"trigger,omitempty"`
+
 	Connection string `json:"connection,omitempty"`
 	Client     string `json:"client,omitempty"`
 	Gateway    string `json:"gateway,omitempty"` // the address that the client is connected to
@@ -68,6 +71,8 @@ type reply struct {
 	Columns  []string      `json:"columns,omitempty"`
 	Summary  *summary      `json:"summary,omitempty"` // absent while the result has more rows
 	Bookmark string        `json:"bookmark,omitempty"`
+
+	Duplicate bool `json:"duplicate,omitempty"` // of a commit; from format level 4
 }
 
 type summary struct {

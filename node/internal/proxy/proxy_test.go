@@ -271,7 +271,7 @@ func sampleFrames(t testing.TB) []golden.Bytes {
 	}
 	request := Request{
 		"d1", 7, "alice", "u1", "bob", nil, true, false, true, true, true, []string{"FB:"}, new(time.Second), Map{values},
-		"", "bolt-1", "client:1", "gateway:7687", "eu", make([]byte, 24),
+		"", 0, "bolt-1", "client:1", "gateway:7687", "eu", make([]byte, 24),
 	}
 	sum := summaryOf(bolt.Summary{
 		Type: "rw", Database: "neo4j", Bookmark: "FB:", Counters: values, HasRows: true,

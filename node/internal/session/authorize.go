@@ -15,9 +15,15 @@ import (
 // its executor both check. What a query does to the graph is checked as it happens.
 func (t *transaction) authorize(s txn.Statement) error {
 	def := t.scope.Database
-	if s.Alone() && t.scope.Mode == txn.Explicit {
-		return status.New(status.TransactionStartFailed, "50N42", "A query with 'CALL { ... } IN TRANSACTIONS' can only be "+
-			"executed in an implicit transaction, but tried to execute in an explicit transaction.")
+	if s.Alone() {
+		if err := t.scope.MayRunBatches(); err != nil {
+			return err
+		}
+	}
+	if s.Batches() || s.Alone() {
+		if err := t.scope.MayCommitApart(txn.Batches); err != nil {
+			return err
+		}
 	}
 	if err := t.checkMixing(s.Prepared); err != nil {
 		return err

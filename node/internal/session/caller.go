@@ -59,6 +59,10 @@ func (t *transaction) Draft() *admin.Draft                      { return t.draft
 func (t *transaction) TakeMemory(bytes int64) error             { return t.scope.Memory.Take(bytes) }
 func (t *transaction) SetSystemPosition(p replication.Position) { t.system.Reached(p) }
 
+func (t *transaction) MayChangeCatalog() error {
+	return t.scope.MayCommitApart("an administration command or procedure")
+}
+
 func (t *transaction) DisableReplay() {
 	if t.local != nil {
 		t.local.DisableReplay()

@@ -39,9 +39,6 @@ func (c constituents) Begin(ctx context.Context, db *catalog.Database, o composi
 		Database: db.Name, Read: o.ReadOnly, Bookmarks: o.Bookmarks, Metadata: c.parent.record.Metadata(),
 		ImpersonatedUser: c.parent.config.ImpersonatedUser, HasTimeout: true, // that of the parent ends ctx
 	}
-	if o.Inner { // one key would let only the first of them commit
-		cfg.Metadata = without(cfg.Metadata, txn.IdempotencyKey)
-	}
 	t := s.newTransaction(ctx, cfg, o.Mode)
 	if o.Mode != txn.AutoCommit {
 		if err := t.open(); err != nil {
@@ -49,16 +46,6 @@ func (c constituents) Begin(ctx context.Context, db *catalog.Database, o composi
 		}
 	}
 	return &child{t: t}, nil
-}
-
-func without(m *graph.Map, key string) *graph.Map {
-	out := graph.NewMap(m.Len())
-	for i := range m.Len() {
-		if k, v := m.At(i); k != key {
-			out.Put(k, v)
-		}
-	}
-	return out
 }
 
 func (c constituents) Locate(db *catalog.Database, readOnly bool) string {
@@ -94,6 +81,8 @@ func (c *child) Run(text string, params *graph.Map, prefetch int64) (composite.R
 }
 
 func (c *child) Snapshot() string { return c.t.snapshot() }
+
+func (c *child) Duplicate() bool { return c.t.Duplicate() }
 
 func (c *child) Commit() (string, error) {
 	if c.last != nil {

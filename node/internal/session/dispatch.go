@@ -43,6 +43,9 @@ func (t *transaction) use(s txn.Statement) {
 func (t *transaction) locate() error {
 	s, m := t.session, t.session.m
 	if t.scope.Database.ID == local.SystemGroup {
+		if _, given, _ := txn.MaxStaleness(t.config.Metadata); given {
+			return status.New(status.ArgumentError, "22N04", "maxStaleness does not apply to database 'system'. Use bookmarks.")
+		}
 		return nil
 	}
 	if t.onComposite {

@@ -51,6 +51,10 @@ func (m *Manager) accept(ctx context.Context, req *proxy.Request) (proxy.Accepte
 			RoutingContext: map[string]string{"region": req.Region},
 		}},
 	}
+	if req.Trigger != 0 {
+		s.trigger, s.language, s.constituent, s.principal = true, req.Trigger, def.ID, auth.Principal{}
+		return proxy.Accepted{Session: routedTrigger{s}, Database: def.Name, Leader: replica.LeaderHint()}, nil
+	}
 	if req.Principal != nil {
 		var err error
 		if s.principal, err = auth.DecodePrincipal(req.Principal); err != nil {

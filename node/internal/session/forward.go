@@ -31,7 +31,7 @@ func (t *transaction) Forward(s txn.Statement, emit func([]graph.Value) error) (
 	if !known || leader == m.ID || member.FormatLevel < int(replication.Level2) { // 0.1.0 takes no routed transactions
 		return txn.ForwardReply{}, txn.ErrNotForwarded
 	}
-	executor, err := t.dial(leader, true)
+	executor, err := m.dial(t.scope.Context, leader, true)
 	if err != nil {
 		return txn.ForwardReply{}, txn.ErrNotForwarded
 	}

@@ -123,7 +123,7 @@ func (m *Manager) replicasOf(def *catalog.Database) []routing.Server {
 
 // connect makes another server the transaction's remote participant.
 func (t *transaction) connect(server string, lastResort bool) error {
-	executor, err := t.dial(server, lastResort)
+	executor, err := t.session.m.dial(t.scope.Context, server, lastResort)
 	if err != nil {
 		return err
 	}
@@ -137,8 +137,7 @@ func (t *transaction) connect(server string, lastResort bool) error {
 }
 
 // dial opens the stream of one transaction to another server.
-func (t *transaction) dial(server string, lastResort bool) (proxy.Executor, error) {
-	m := t.session.m
+func (m *Manager) dial(ctx context.Context, server string, lastResort bool) (proxy.Executor, error) {
 	topology := m.Members.Topology()
 	member, _ := topology.Member(server)
 	name := server
@@ -150,11 +149,11 @@ func (t *transaction) dial(server string, lastResort bool) (proxy.Executor, erro
 	if lastResort {
 		timeout = peer.CallTimeout
 	}
-	ctx, cancel := context.WithTimeout(t.scope.Context, timeout)
+	dialing, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	conn, err := m.Network.Dial(ctx, member.Cluster, server, transport.Query, nil)
+	conn, err := m.Network.Dial(dialing, member.Cluster, server, transport.Query, nil)
 	if err != nil {
-		if t.scope.Context.Err() == nil {
+		if ctx.Err() == nil {
 			m.gateway.suspect(server)
 		}
 		return proxy.Executor{}, proxy.Unreachable(name, err)

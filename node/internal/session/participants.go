@@ -20,6 +20,7 @@ type participants struct {
 	local   *txn.Local       // nil on system, and if another server should run the transaction
 	replica *replica.Replica // of local
 	hosted  *hosted          // of local
+	counted bool             // among the open transactions of hosted
 	remote  *txn.Remote
 
 	composite *composite.Transaction // instead of local and remote
@@ -79,7 +80,9 @@ func (p *participants) rollback(cause error) {
 		p.remote.Rollback(cause)
 	}
 	if p.local != nil {
-		p.hosted.open.Add(-1) // first, since the rollback waits for triggers
+		if p.counted { // first, since the rollback waits for triggers
+			p.hosted.open.Add(-1)
+		}
 		p.local.Rollback(cause)
 	}
 }
@@ -93,8 +96,10 @@ func (t *transaction) attach(r *replica.Replica) error {
 	if err := t.awaitFresh(&h.Database); err != nil {
 		return err
 	}
-	if err := h.enter(t.session.m.Dynamic().TransactionsMax); err != nil {
-		return err
+	if t.counted = !t.session.trigger; t.counted { // triggers have limits of their own, and must not be refused
+		if err := h.enter(t.session.m.Dynamic().TransactionsMax); err != nil {
+			return err
+		}
 	}
 	t.record.SetLatency(h.latency)
 	t.scope.Memory.Close() // what statements about the server have left belongs to the server's pool

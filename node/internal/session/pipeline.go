@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -108,6 +109,7 @@ func (t *transaction) prepare(s *txn.Statement) (err error) {
 	if d := t.scope.Database; d != nil && d.Language != 0 {
 		language = d.Language
 	}
+	language = cmp.Or(t.session.language, language)
 	span := t.record.Span("cypher.prepare")
 	if engine := t.session.m.Engine; t.onComposite {
 		s.Prepared, err = engine.PrepareComposite(s.Text, language, t.Database())

@@ -7,6 +7,7 @@ import (
 	"graticule/cypher/exec"
 	"graticule/graph"
 	"graticule/node/internal/local"
+	"graticule/node/internal/txn"
 	"graticule/status"
 )
 
@@ -41,8 +42,12 @@ func (m *Manager) Procedures(more ...[]*exec.Procedure) exec.Procedures {
 				if a[0].Kind() != graph.KindMap {
 					return nil, status.New(status.TypeError, "22N01", "tx.setMetaData() expects a MAP.")
 				}
-				callerOf(c).record.SetMetadata(a[0].AsMap())
-				return nil, nil
+				record := &callerOf(c).record
+				metadata, err := txn.ReplaceMetadata(record.Metadata(), a[0].AsMap())
+				if err == nil {
+					record.SetMetadata(metadata)
+				}
+				return nil, err
 			}},
 		"dbms.routing.getroutingtable": {Name: "dbms.routing.getRoutingTable", Signature: "dbms.routing.getRoutingTable(context :: MAP, database = null :: STRING) :: (ttl :: INTEGER, servers :: LIST<MAP>)", Description: "Returns the routing table of a database.", Mode: "DBMS", System: true,
 			Inputs: []string{"context", "database"}, Optional: 1, Outputs: []string{"ttl", "servers"}, Call: m.routingProcedure},

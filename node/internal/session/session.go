@@ -23,12 +23,13 @@ type session struct {
 	acting    string                 // whom it has impersonated last
 
 	trigger  bool     // it runs one
+	language int      // of that trigger
 	strict   bool     // see txn.Scope.Strict
 	pinned   bool     // the gateway has asked for a secondary
 	warnings []string // about the routing context, for the first result
 
 	part        composite.Reads // "" unless its transaction is on a constituent of a composite database
-	constituent string          // id of the database that such a transaction must find
+	constituent string          // id of the database that such a transaction, or a trigger, must find
 }
 
 // Telemetry implements bolt.Session. Nothing is kept.

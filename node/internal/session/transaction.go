@@ -11,6 +11,7 @@ import (
 	"graticule/node/internal/activity"
 	"graticule/node/internal/admin"
 	"graticule/node/internal/txn"
+	"graticule/replication"
 	"graticule/routing"
 	"graticule/status"
 )
@@ -52,7 +53,7 @@ func (s *session) newTransaction(ctx context.Context, cfg bolt.TxConfig, mode tx
 	settings, likely := s.m.Dynamic(), s.likelyDatabase(cfg.Database)
 	request := activity.Request{
 		Client: &s.client, Login: s.principal.Name, Database: cfg.Database, Explicit: mode != txn.AutoCommit,
-		ReadOnly: cfg.Read, Metadata: cfg.Metadata, QueryLog: settings.QueryLog, Constituent: s.constituent != "",
+		ReadOnly: cfg.Read, Metadata: cfg.Metadata, QueryLog: settings.QueryLog, Constituent: s.constituent != "" && !s.trigger,
 		Account: s.principal.Account(), Provider: s.principal.Provider, Impersonated: cfg.ImpersonatedUser,
 	}
 	if likely != nil {
@@ -74,6 +75,9 @@ func (s *session) newTransaction(ctx context.Context, cfg bolt.TxConfig, mode tx
 // begin finds the database, waits for the bookmarks, and opens the transaction.
 func (t *transaction) begin() (err error) {
 	m, scope := t.session.m, &t.scope
+	if err := txn.CheckMetadata(t.config.Metadata); err != nil {
+		return err
+	}
 	if t.bookmarks, err = m.catchUp(scope.Context, t.config.Bookmarks); err != nil {
 		return err
 	}
@@ -174,6 +178,14 @@ func (t *transaction) commit(ctx context.Context) error {
 		t.session.travel(ctx)
 	}
 	return nil
+}
+
+// Duplicate implements proxy.Deduplicator.
+func (t *transaction) Duplicate() bool {
+	if t.session.client.Origin == activity.Routed && t.session.m.FormatLevel() < replication.Level4 {
+		return false
+	}
+	return t.local != nil && t.local.Duplicate() || t.remote != nil && t.remote.Duplicate()
 }
 
 // Rollback implements bolt.Transaction.

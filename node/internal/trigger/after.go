@@ -2,6 +2,8 @@ package trigger
 
 import (
 	"context"
+	"errors"
+	"sync"
 	"time"
 
 	"graticule/catalog"
@@ -11,74 +13,74 @@ import (
 	"graticule/replication"
 )
 
-const (
-	// Limits of the afterAsync phase on one server. Past them, the committing client runs it and so slows down.
-	workersMax      = 8
-	backlogMax      = 10_000
-	backlogBytesMax = 64 << 20
-
-	// A transaction that certainly had no effect, as during an election, is tried again after 0.1 s, 0.2 s, and so on.
-	attemptsMax = 8
-	firstPause  = 100 * time.Millisecond
-
-	drainTimeout = 10 * time.Second
-)
-
-type backlog struct{ events, bytes int64 }
-
-// Committed runs the after phase, starts afterAsync, and returns the position of the last commit. life ends with the
-// replica.
-func (r *Runner) Committed(life context.Context, e *Event, at replication.Position, bookmark string) replication.Position {
+// Committed runs the after phase and then, in the background, afterAsync. It returns the position of the last commit
+// that it has waited for. The wait ends with client, and the work goes on.
+func (r *Runner) Committed(client context.Context, e *Event, at replication.Position, bookmark string) replication.Position {
 	e.position, e.time, e.bookmark = int64(at.Index), time.Now().UnixMilli(), bookmark
-	if last := r.runPhase(life, e, after); last.Index > at.Index {
-		at = last
-	}
-	if len(inPhase(e.database, afterAsync)) > 0 && !r.inBackground(life, e) {
-		r.runPhase(life, e, afterAsync)
+	if last := r.dispatch(client, e, inPhase(e.database, after), inPhase(e.database, afterAsync)); last.Index > at.Index {
+		return last
 	}
 	return at
 }
 
 // Failed runs the rollback phase of a commit that certainly had no effect.
-func (r *Runner) Failed(life context.Context, e *Event) { r.runPhase(life, e, rollback) }
-
-func (r *Runner) inBackground(ctx context.Context, e *Event) (started bool) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.closed || r.backlog.events >= backlogMax || r.backlog.events > 0 && r.backlog.bytes+e.bytes > backlogBytesMax {
-		return false
-	}
-	r.backlog = backlog{r.backlog.events + 1, r.backlog.bytes + e.bytes}
-	r.pending.Go(func() {
-		r.workers <- struct{}{}
-		r.runPhase(ctx, e, afterAsync)
-		<-r.workers
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		r.backlog = backlog{r.backlog.events - 1, r.backlog.bytes - e.bytes}
-	})
-	return true
+func (r *Runner) Failed(client context.Context, e *Event) {
+	r.dispatch(client, e, inPhase(e.database, rollback), nil)
 }
 
-// Close gives the events in the background some time to finish. What is left ends with its replica.
-func (r *Runner) Close() {
-	r.mu.Lock()
-	r.closed = true
-	r.mu.Unlock()
-	drained := make(chan struct{})
-	go func() { r.pending.Wait(); close(drained) }()
-	select {
-	case <-drained:
-	case <-time.After(drainTimeout):
+// dispatch runs two lists of triggers, one after the other, and waits for the first.
+func (r *Runner) dispatch(client context.Context, e *Event, awaited, async []catalog.Trigger) replication.Position {
+	if len(awaited) == 0 && len(async) == 0 {
+		return replication.Position{}
 	}
+	p := &pending{r: r, event: e, since: time.Now(), stalled: func() {}}
+	b := r.admit(e)
+	if b == nil {
+		last := p.run(awaited)
+		p.run(async)
+		return last
+	}
+	done, stalled := make(chan replication.Position, 1), make(chan struct{})
+	p.stalled = sync.OnceFunc(func() { close(stalled) })
+	go func() {
+		defer r.leave(b, e)
+		if done <- p.run(awaited); len(async) > 0 {
+			b.workers <- struct{}{}
+			defer func() { <-b.workers }()
+			p.run(async)
+		}
+	}()
+	if len(awaited) > 0 {
+		select {
+		case last := <-done:
+			return last
+		case <-stalled:
+		case <-client.Done():
+		}
+	}
+	return replication.Position{}
 }
 
-// runPhase logs failures and goes on. An error would make the client repeat a transaction that has committed.
-func (r *Runner) runPhase(ctx context.Context, e *Event, phase string) (last replication.Position) {
-	for _, t := range inPhase(e.database, phase) {
-		at, err := r.transact(within(ctx), e, t)
+// pending is an event whose later phases have not ended.
+type pending struct {
+	r       *Runner
+	event   *Event
+	since   time.Time
+	stalled func() // lets the client go
+}
+
+// run logs failures and goes on. An error would make the client repeat a transaction that has committed.
+func (p *pending) run(triggers []catalog.Trigger) (last replication.Position) {
+	cfg, database := &p.r.cfg, p.event.database.Name
+	for _, t := range triggers {
+		at, end, err := p.transact(t)
+		for _, o := range []outcome{succeeded, failed, dropped} { // so that the first failure is an increase
+			if runs := cfg.Runs.WithLabelValues(database, t.Phase, string(o)); o == end {
+				runs.Inc()
+			}
+		}
 		if err != nil {
-			r.cfg.Log.Warn("trigger failed", "database", e.database.Name, "trigger", t.Name, "phase", phase,
+			cfg.Log.Warn("trigger failed", "database", database, "trigger", t.Name, "phase", t.Phase, "outcome", end,
 				"error", redact.Failure(failure.Of(err)))
 		}
 		if at.Index > last.Index {
@@ -88,22 +90,41 @@ func (r *Runner) runPhase(ctx context.Context, e *Event, phase string) (last rep
 	return last
 }
 
-func (r *Runner) transact(ctx context.Context, e *Event, t catalog.Trigger) (replication.Position, error) {
-	p, err := r.cfg.Prepare(t.Statement, e.database.Language)
-	if err != nil {
-		return replication.Position{}, err
-	}
-	tx := Transaction{Database: e.database, Bookmark: e.bookmark, Statement: t.Statement, Params: e.params(t), Metadata: graph.NewMap(1)}
+var (
+	errStopping = errors.New("the server is stopping")
+	errGone     = errors.New("the database was dropped or replaced")
+)
+
+// transact runs one trigger until it has an outcome.
+func (p *pending) transact(t catalog.Trigger) (at replication.Position, end outcome, err error) {
+	r, e := p.r, p.event
+	tx := Transaction{Database: e.database, Bookmark: e.bookmark, Metadata: graph.NewMap(1), trigger: t, event: e}
 	tx.Metadata.Put("apoc.trigger", graph.True)
+	if tx.Statement, err = r.cfg.Prepare(t.Statement, e.language(t)); err != nil {
+		return at, failed, err
+	}
 	for attempts := 1; ; attempts++ {
-		at, err := r.cfg.Transact(ctx, tx)
-		if err == nil || attempts == attemptsMax || p.Batches() || at.Index != 0 || !failure.Of(err).Transient() {
-			return at, err
+		switch {
+		case r.life.Err() != nil:
+			return at, dropped, errStopping
+		case r.cfg.Catalog().ByID(e.database.ID).ID == "":
+			return at, dropped, errGone
+		}
+		at, err = r.cfg.Transact(Enter(r.life), tx)
+		end, pause := next(attempt{
+			err: err, number: attempts, age: time.Since(p.since), committed: at.Index != 0, batches: tx.Statement.Batches(),
+		})
+		switch {
+		case end == failed && r.life.Err() != nil:
+			return at, dropped, errStopping
+		case end != again:
+			return at, end, err
+		case attempts >= attemptsMin:
+			p.stalled()
 		}
 		select {
-		case <-time.After(firstPause << (attempts - 1)):
-		case <-ctx.Done():
-			return at, err
+		case <-time.After(pause):
+		case <-r.life.Done():
 		}
 	}
 }

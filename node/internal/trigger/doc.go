@@ -5,5 +5,6 @@
 // after the transaction has released its locks. Those run the other phases, each trigger in a transaction of its own.
 // Such a transaction fires only the before phase, and that fires nothing, so the depth is at most two.
 //
-// Each afterAsync event has a goroutine, of which a few run at a time; Close waits for them.
+// The later phases of an event run on a goroutine of their own, which is counted in the backlog of its database and
+// which Close waits for. They belong to the server and not to the replica, so they follow a database that moves.
 package trigger

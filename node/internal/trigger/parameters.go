@@ -20,6 +20,33 @@ const (
 type parameters struct {
 	phase   string
 	changes []*graphstore.Change
+	gone    map[graph.NodeID]*graphstore.Change // the nodes that the phase cannot find in the graph
+}
+
+func newParameters(phase string, changes []*graphstore.Change) parameters {
+	p := parameters{phase: phase, changes: changes, gone: map[graph.NodeID]*graphstore.Change{}}
+	for _, c := range changes {
+		if present, _ := p.now(c); present == nil && !c.Relationship {
+			p.gone[graph.NodeID(c.ID)] = c
+		}
+	}
+	return p
+}
+
+// now returns the state that the phase finds in the graph, and the other one.
+func (p parameters) now(c *graphstore.Change) (present, last *graphstore.EntityState) {
+	if p.phase == rollback {
+		return c.Before, c.After
+	}
+	return c.After, c.Before
+}
+
+// goneEnd returns the last content of a relationship's end, or nil if the node is in the graph.
+func (p parameters) goneEnd(id graph.NodeID) *graph.Node {
+	if c := p.gone[id]; c != nil {
+		return p.entity(c).AsNode()
+	}
+	return nil
 }
 
 // side selects what a transaction has added, or what it has taken away.
@@ -76,10 +103,7 @@ func (s side) states(c *graphstore.Change) (with, without *graphstore.EntityStat
 // entity returns a reference if the trigger can find the entity in the graph, and otherwise its last content. In
 // afterAsync that is a virtual entity, with the element id of the deleted one.
 func (p parameters) entity(c *graphstore.Change) graph.Value {
-	present, last := c.After, c.Before
-	if p.phase == rollback {
-		present, last = last, present
-	}
+	present, last := p.now(c)
 	id := c.ID
 	if p.phase == afterAsync {
 		id = uint64(graph.StandInID(graph.NodeID(id)))
@@ -93,6 +117,7 @@ func (p parameters) entity(c *graphstore.Change) graph.Value {
 	case c.Relationship:
 		return graph.RelOf(&graph.Relationship{
 			ID: graph.RelID(id), Start: c.Start.ID, End: c.End.ID, Type: c.Type, Properties: last.Properties, Deleted: deleted,
+			VirtualStart: p.goneEnd(c.Start.ID), VirtualEnd: p.goneEnd(c.End.ID),
 		})
 	}
 	return graph.NodeOf(&graph.Node{ID: graph.NodeID(id), Labels: last.Labels, Properties: last.Properties, Deleted: deleted})

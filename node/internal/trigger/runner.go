@@ -1,11 +1,14 @@
 package trigger
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/prometheus/client_golang/prometheus"
 
 	"graticule/catalog"
 	"graticule/cypher"
@@ -27,37 +30,37 @@ type Config struct {
 	// Transact runs a statement in an auto-commit transaction of the server itself, and returns its last commit.
 	Transact func(context.Context, Transaction) (replication.Position, error)
 	Log      *slog.Logger
-}
-
-// Transaction is the work of one trigger after a commit, or its failure.
-type Transaction struct {
-	Database  *catalog.Database
-	Bookmark  string // of the commit; "" in the rollback phase
-	Statement string
-	Params    *graph.Map
-	Metadata  *graph.Map
+	Runs     *prometheus.CounterVec // by database, phase and outcome
+	Waiting  *prometheus.GaugeVec   // by database
 }
 
 // Runner runs the triggers of all databases on one server. A nil Runner runs none.
 type Runner struct {
-	cfg     Config
-	workers chan struct{} // a token for each event that runs in the background
+	cfg  Config
+	life context.Context // of the later phases, which outlast a replica that moves away
+	stop context.CancelFunc
 
-	mu      sync.Mutex
-	backlog backlog
-	closed  bool
-	pending sync.WaitGroup
+	mu       sync.Mutex
+	backlogs map[string]*backlog // by database id; none is empty
+	bytes    int64               // of all
+	closed   bool
+	running  sync.WaitGroup
 }
 
 // New returns an idle Runner.
-func New(cfg Config) *Runner { return &Runner{cfg: cfg, workers: make(chan struct{}, workersMax)} }
+func New(cfg Config) *Runner {
+	r := &Runner{cfg: cfg, backlogs: map[string]*backlog{}}
+	r.life, r.stop = context.WithCancel(context.Background())
+	return r
+}
 
 type withinKey struct{}
 
 // Within reports whether ctx is that of a trigger's statement.
 func Within(ctx context.Context) bool { return ctx.Value(withinKey{}) != nil }
 
-func within(ctx context.Context) context.Context { return context.WithValue(ctx, withinKey{}, true) }
+// Enter returns the context of a trigger's statement.
+func Enter(ctx context.Context) context.Context { return context.WithValue(ctx, withinKey{}, true) }
 
 // Active reports whether a database has triggers that are not paused.
 func (r *Runner) Active(d *catalog.Database) bool { return r.current(d) != nil }
@@ -119,10 +122,13 @@ func newEvent(d *catalog.Database, a Attempt) (*Event, error) {
 	})
 }
 
+// language returns the version of Cypher of a trigger. One from before format level 4 follows its database.
+func (e *Event) language(t catalog.Trigger) int { return cmp.Or(t.Language, e.database.Language) }
+
 // params returns the parameters of a trigger. As in APOC, its own replace those of the event, but not its name.
 func (e *Event) params(t catalog.Trigger) *graph.Map {
 	params := graph.NewMap(8)
-	parameters{t.Phase, e.changes}.addTo(params, t.Statement)
+	newParameters(t.Phase, e.changes).addTo(params, t.Statement)
 	params.Put("transactionId", graph.Int(e.position))
 	params.Put("commitTime", graph.Int(e.time))
 	params.Put("metaData", graph.MapOf(e.metadata))
@@ -158,7 +164,7 @@ func (r *Runner) Before(ctx context.Context, a Attempt) (*Event, error) {
 		return nil, err
 	}
 	writes := a.Store.WriteCount()
-	err = r.runBefore(within(ctx), a, e, first)
+	err = r.runBefore(Enter(ctx), a, e, first)
 	if !later {
 		return nil, err
 	}
@@ -175,7 +181,7 @@ func (r *Runner) Before(ctx context.Context, a Attempt) (*Event, error) {
 func (r *Runner) runBefore(ctx context.Context, a Attempt, e *Event, triggers []catalog.Trigger) error {
 	var failures []string
 	for _, t := range triggers {
-		statement, err := r.cfg.Prepare(t.Statement, e.database.Language)
+		statement, err := r.cfg.Prepare(t.Statement, e.language(t))
 		if err == nil {
 			err = a.Run(ctx, statement, e.params(t))
 		}

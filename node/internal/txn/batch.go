@@ -31,7 +31,7 @@ func commitBatch(batch []*job) error {
 		return err
 	}
 	for reruns := 0; ; reruns++ {
-		err := runBatch(batch)
+		err := first.final(runBatch(batch))
 		if cause := contention.CauseOf(err); cause == contention.Conflict && first.store.Refused() != 0 {
 			err = errBlocked
 		} else if cause.Retryable() {
@@ -67,6 +67,9 @@ func runBatch(batch []*job) error {
 	}
 	for _, j := range batch {
 		err := j.rerun()
+		if j.private = j.tx.innerRefused(); j.private { // whatever a procedure has made of that
+			return errPrivate
+		}
 		if j.noteRefusal(); err != nil {
 			return err
 		}
@@ -75,7 +78,7 @@ func runBatch(batch []*job) error {
 		return graphstore.ErrConflict
 	}
 	ctx, linked := traceBatch(batch)
-	err := first.commitAttempt(ctx)
+	err := first.commitUpdate(ctx)
 	batch[0].noteRefusal() // a trigger may have met a lock
 	for _, span := range linked {
 		span.End(err)

@@ -110,6 +110,9 @@ func (t *Local) send(ctx context.Context, c *graphstore.Commit) (commit.Applied,
 
 func (t *Local) idempotencyKey() string { return t.Activity.MetadataText(IdempotencyKey) }
 
+// Duplicate reports after Commit whether the idempotency key had been committed before.
+func (t *Local) Duplicate() bool { return t.outcome.duplicate && t.idempotencyKey() != "" }
+
 // commitToken returns the token under which the idempotency key is stored, or "".
 func (t *Local) commitToken() string {
 	key := t.idempotencyKey()
@@ -123,8 +126,8 @@ func (t *Local) commitToken() string {
 	return graphstore.ScopedToken(owner, key)
 }
 
-// alreadyCommitted says that the rows and counters of a result are those of a run that was discarded.
-func alreadyCommitted() status.Notification {
+// AlreadyCommitted says that the rows and counters of a result are those of a run that was discarded.
+func AlreadyCommitted() status.Notification {
 	const text = "A transaction with this idempotencyKey was already committed, and is not applied again."
 	return status.Notification{
 		Code: "Neo.ClientNotification.Transaction.AlreadyCommitted", GQLStatus: "03N42", Severity: "INFORMATION",

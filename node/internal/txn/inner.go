@@ -8,6 +8,7 @@ import (
 	"graticule/cypher/exec"
 	"graticule/graphstore"
 	"graticule/node/internal/contention"
+	"graticule/status"
 )
 
 // host is a Local as the query engine sees it.
@@ -17,6 +18,7 @@ type host Local
 type innerState struct {
 	mu      sync.Mutex // also guards the outer transaction's history, contender and position while they run
 	begun   int
+	refused bool // one was asked for in a shared queue
 	retries contention.Retries
 }
 
@@ -78,10 +80,35 @@ func (t *Local) innerBegun() int {
 	return t.inner.begun
 }
 
+// innerRefused reports whether the attempt has wanted an inner transaction and got none, and forgets that.
+func (t *Local) innerRefused() (refused bool) {
+	t.inner.mu.Lock()
+	defer t.inner.mu.Unlock()
+	refused, t.inner.refused = t.inner.refused, false
+	return refused
+}
+
+// MayRunBatches refuses CALL IN TRANSACTIONS where a rollback would promise too much.
+func (s *Scope) MayRunBatches() error {
+	if s.Mode != Explicit {
+		return nil
+	}
+	return status.New(status.TransactionStartFailed, "50N42", "A query with 'CALL { ... } IN TRANSACTIONS' can only be "+
+		"executed in an implicit transaction, but tried to execute in an explicit transaction.")
+}
+
 // Begin starts an inner transaction, which sees all that is committed here.
 func (h *host) Begin(ctx context.Context) (exec.InnerTransaction, error) {
 	t := (*Local)(h)
+	if err := t.MayCommitApart(Batches); err != nil { // the statement may have set the key itself
+		return nil, err
+	}
 	t.inner.mu.Lock()
+	if u := t.update; u != nil && u.queue != nil && !u.queue.private { // a batch is run again for the sake of others
+		t.inner.refused = true
+		t.inner.mu.Unlock()
+		return nil, errPrivate
+	}
 	if t.history.enabled { // what it commits stays
 		t.history.disable()
 	}

@@ -18,6 +18,7 @@ const (
 // With these a queue hands an update back to its client's goroutine, which waits in its stead.
 var (
 	errBlocked = errors.New("the update must wait for a lock")
+	errPrivate = errors.New("the update commits inner transactions, and must run by itself")
 	errForward = errors.New("the leader should run the update")
 )
 
@@ -39,11 +40,11 @@ type lane struct {
 // run returns when an update whose first attempt met a conflict has committed or failed.
 func (qs *queues) run(u *update) error {
 	err := qs.shared.run(u)
-	for changes := 0; err == errBlocked; changes++ {
-		if changes == laneChangesMax {
-			return (&queue{private: true}).run(u)
-		}
+	for changes := 0; err == errBlocked && changes < laneChangesMax; changes++ {
 		err = qs.runInLane(u)
+	}
+	if err == errBlocked || err == errPrivate {
+		return (&queue{private: true}).run(u)
 	}
 	return err
 }
@@ -70,12 +71,12 @@ func (qs *queues) runInLane(u *update) error {
 	return l.run(u)
 }
 
-// ejectBlocked hands back the jobs that need the lock which has stopped a batch, and returns the others.
-func ejectBlocked(batch []*job) (rest []*job) {
+// eject hands back the jobs that have stopped a batch with errBlocked or errPrivate, and returns the others.
+func eject(batch []*job, why error) (rest []*job) {
 	lock := batch[0].tx.store.Refused()
 	for _, j := range batch {
-		if j.lock == lock {
-			j.finish(errBlocked)
+		if why == errBlocked && j.lock == lock || why == errPrivate && j.private {
+			j.finish(why)
 		} else {
 			rest = append(rest, j)
 		}

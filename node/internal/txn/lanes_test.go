@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"graticule/graphstore"
+	"graticule/node/internal/failure"
 )
 
 const counters = "CREATE (:A {v: 0}), (:B {v: 0}), (:C {v: 0})"
@@ -87,5 +88,27 @@ func TestTheLockTimeoutHoldsInALane(t *testing.T) {
 			})
 		}
 		all.Wait()
+	})
+}
+
+// The server runs an update again after a conflict, but never the batches that a procedure has committed for it.
+func TestBatchesOfAProcedureRunOnce(t *testing.T) {
+	const batches = "CALL apoc.cypher.doIt('CALL () { CREATE (:Batch) } IN TRANSACTIONS', {}) YIELD value RETURN count(*) AS n"
+	synctest.Test(t, func(t *testing.T) {
+		f := newFixture(t, counters)
+		holder := f.hold("A")
+		tx := f.begin(AutoCommit)
+		_, err := f.try(tx, "CALL () { "+batches+" } "+bump("A"))
+		if tx.Rollback(err); err == nil || failure.Of(err).Transient() {
+			t.Errorf("a conflict after the batches gives %v", err)
+		}
+		f.expect("RETURN COUNT { (:Batch) }", "[1]")
+
+		var update sync.WaitGroup
+		update.Go(func() { f.auto(bump("A") + batches) })
+		time.Sleep(time.Second)
+		holder.Rollback(nil)
+		update.Wait()
+		f.expect("MATCH (a:A) RETURN a.v, COUNT { (:Batch) }", "[1, 2]")
 	})
 }

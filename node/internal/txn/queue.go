@@ -33,16 +33,17 @@ type queue struct {
 // job is one update in a queue.
 type job struct {
 	*update
-	err  error
-	done chan struct{}
-	wait observe.Wait
+	private bool // it has asked for inner transactions
+	err     error
+	done    chan struct{}
+	wait    observe.Wait
 
 	// Guarded by queue.mu.
 	claimed   bool // the queue's goroutine owns the transaction
 	withdrawn bool // the transaction ended while it waited
 }
 
-// run returns when the update has committed or failed, or with errBlocked.
+// run returns when the update has committed or failed, or with errBlocked or errPrivate.
 func (q *queue) run(u *update) error {
 	for {
 		if err := q.await(u); err != errForward {
@@ -164,9 +165,9 @@ func (q *queue) process(batch []*job) {
 	for len(batch) > 0 {
 		first := batch[0].tx
 		err := commit(batch)
-		if err == errBlocked {
+		if err == errBlocked || err == errPrivate {
 			first.contender.Release()
-			batch = ejectBlocked(batch)
+			batch = eject(batch, err)
 			continue
 		}
 		for _, j := range batch {
@@ -182,7 +183,7 @@ func (q *queue) process(batch []*job) {
 			first.contender.Release()
 		}
 		switch {
-		case err == nil, action == contention.Fail:
+		case err == nil, action == contention.Fail, q.awaited != 0 && errors.Is(err, graphstore.ErrLockTimeout):
 			for _, j := range batch {
 				j.finish(err)
 			}

@@ -26,6 +26,9 @@ func (t *Remote) Leader() string { return t.stream.Leader() }
 // Snapshot returns the bookmark of what a transaction on a constituent has read, or "".
 func (t *Remote) Snapshot() string { return t.stream.Snapshot() }
 
+// Duplicate is Local.Duplicate, for an explicit transaction.
+func (t *Remote) Duplicate() bool { return t.stream.Duplicate() }
+
 // Run implements Transaction.
 func (t *Remote) Run(s Statement) (Result, error) {
 	effect := proxy.Reads

@@ -74,10 +74,10 @@ func (t *Local) fire(f *firing) replication.Position {
 	switch *f = (firing{}); {
 	case event == nil:
 	case at.Index == 0:
-		t.db.Triggers.Failed(t.db.Life, event)
+		t.db.Triggers.Failed(t.Context, event)
 	default:
 		at.Incarnation = t.Database.Incarnation
-		return t.db.Triggers.Committed(t.db.Life, event, at, t.db.Replica.Bookmark(at))
+		return t.db.Triggers.Committed(t.Context, event, at, t.db.Replica.Bookmark(at))
 	}
 	return at
 }

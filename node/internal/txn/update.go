@@ -10,6 +10,7 @@ import (
 	"graticule/graph"
 	"graticule/graphstore"
 	"graticule/node/internal/contention"
+	"graticule/status"
 	"graticule/telemetry"
 )
 
@@ -45,7 +46,7 @@ func (t *Local) startUpdate(s Statement) (Result, error) {
 	if err == nil && !returns { // clients may never look at such a result, only at whether it began
 		err = u.drain()
 	}
-	if err != nil && !u.queues(err) {
+	if err = t.final(err); err != nil && !u.queues(err) {
 		return nil, err
 	}
 	return u, nil
@@ -112,7 +113,7 @@ func (u *update) CommitsBefore(limit int64) (bool, error) {
 	if err == nil && u.shown == nil && partial() {
 		err = u.protect()
 	}
-	switch {
+	switch err = u.tx.final(err); {
 	case err != nil && u.queues(err):
 		return true, nil
 	case err != nil:
@@ -130,7 +131,7 @@ func (u *update) CommitsBefore(limit int64) (bool, error) {
 // only with the same rows, and drivers do not retry auto-commit statements.
 func (u *update) protect() error {
 	t := u.tx
-	for reruns := 0; reruns < contention.RerunsMax && !t.protect(); reruns++ {
+	for reruns := 0; reruns < contention.RerunsMax && t.innerBegun() == 0 && !t.protect(); reruns++ {
 		t.Activity.Rerun()
 		u.abandon()
 		if err := t.restart(); err != nil {
@@ -149,7 +150,7 @@ func (u *update) commit() error {
 		return u.commitShown()
 	}
 	if u.conflict == nil {
-		err := t.commitAttempt(t.detached())
+		err := t.final(t.commitUpdate(t.detached()))
 		if err == nil {
 			u.summarize()
 		}
@@ -165,6 +166,24 @@ func (u *update) commit() error {
 	t.history.disable()
 	t.Activity.Rerun()
 	return t.db.queues.run(u)
+}
+
+// commitUpdate commits the attempt of an update. One whose procedures have done all its work in inner transactions has
+// nothing left to confirm.
+func (t *Local) commitUpdate(ctx context.Context) error {
+	if !t.Written() && t.innerBegun() > 0 {
+		return nil
+	}
+	return t.commitAttempt(ctx)
+}
+
+// final turns a conflict into an error that nobody retries, if a procedure of the update has run inner transactions.
+func (t *Local) final(err error) error {
+	if cause := contention.CauseOf(err); !cause.Retryable() && cause != contention.Behind || t.innerBegun() == 0 {
+		return err
+	}
+	return status.New(status.TransactionCommitFailed, "2DN01", "A procedure has committed inner transactions, and the "+
+		"rest of the statement has met a conflict and was rolled back. Run the batches as a statement of their own.")
 }
 
 // noteRefusal remembers the lock that has ended the attempt, if one has.
@@ -193,8 +212,8 @@ func (u *update) commitShown() error {
 func (u *update) summarize() {
 	t := u.tx
 	u.summary = summaryOf(u.cursor, t.Database.Name)
-	if t.outcome.duplicate && t.idempotencyKey() != "" {
-		u.summary.Notifications = append(slices.Clip(u.summary.Notifications), alreadyCommitted())
+	if t.Duplicate() {
+		u.summary.Notifications = append(slices.Clip(u.summary.Notifications), AlreadyCommitted())
 	}
 }
 
