@@ -100,6 +100,8 @@ func initialUser(cfg *node.Config, env []string) error {
 	return nil
 }
 
+var finalBlankLines = regexp.MustCompile(`[\r\n]\s*$`)
+
 // readSecret gives a file's text without its final line ends. An empty file is an error: it is a secret that was
 // not mounted, and starting without it would be unsafe.
 func readSecret(name string) (string, error) {
@@ -112,7 +114,7 @@ func readSecret(name string) (string, error) {
 	if err == nil && strings.TrimSpace(text) == "" {
 		err = fmt.Errorf("%s is empty", name)
 	}
-	return strings.TrimRight(text, "\r\n"), err
+	return finalBlankLines.ReplaceAllString(text, ""), err
 }
 
 // secret tells whether a setting's value must not be shown.

@@ -72,13 +72,8 @@ func (f *Flags) Client(address string) (*Client, error) {
 	}
 	c.token = f.token
 	if f.authFile != "" {
-		text, err := os.ReadFile(f.authFile)
-		if err != nil {
-			return nil, fmt.Errorf("--auth-file: %w", err)
-		}
-		var ok bool
-		if c.user, c.password, ok = strings.Cut(strings.TrimRight(string(text), "\r\n"), "/"); !ok {
-			return nil, fmt.Errorf("--auth-file %s: expected user/password", f.authFile)
+		if c.user, c.password, err = readAuthFile(f.authFile); err != nil {
+			return nil, fmt.Errorf("--auth-file %s: %w", f.authFile, err)
 		}
 	}
 	if f.caFile != "" {
