@@ -24,6 +24,7 @@ const (
 	// versionLevel3 marks an export that needs format level 3. Older releases ignore fields that they do not know, and
 	// would restore a role without its rules.
 	versionLevel3 = 2
+	versionLevel4 = 3
 )
 
 // System is what rebuilding a cluster needs besides the backups of its databases.
@@ -55,6 +56,8 @@ type Database struct {
 
 	Capture  string            `json:"txLogEnrichment,omitempty"`
 	Triggers []catalog.Trigger `json:"triggers,omitempty"`
+
+	ChangeRetention catalog.ChangeRetention `json:"cdcRetention,omitzero"`
 }
 
 // Of exports a state, with every list sorted by name.
@@ -70,12 +73,20 @@ func Of(s *catalog.State) *System {
 			Name: d.Name, Primaries: d.Primaries, Secondaries: d.Secondaries,
 			Language: d.Language, ReadOnly: d.ReadOnly, Offline: d.Offline, Policy: d.Policy,
 			Archive: archive, Standby: d.Standby, Capture: d.Capture.Mode, Triggers: d.Triggers,
+			ChangeRetention: d.Capture.Retention,
 		})
 	}
 	if out.needsLevel3() {
 		out.Version = versionLevel3
 	}
+	if out.needsLevel4() {
+		out.Version = versionLevel4
+	}
 	return out
+}
+
+func (e *System) needsLevel4() bool {
+	return slices.ContainsFunc(e.Databases, func(d Database) bool { return d.ChangeRetention != catalog.ChangeRetention{} })
 }
 
 func (e *System) needsLevel3() bool {
@@ -112,8 +123,8 @@ func Decode(data []byte) (*System, error) {
 	if err := json.Unmarshal(data, &e); err != nil {
 		return nil, fmt.Errorf("read %s: %w", FileName, err)
 	}
-	if e.Version != version && e.Version != versionLevel3 {
-		return nil, fmt.Errorf("%s has version %d; this release reads up to version %d", FileName, e.Version, versionLevel3)
+	if e.Version < version || e.Version > versionLevel4 {
+		return nil, fmt.Errorf("%s has version %d; this release reads up to version %d", FileName, e.Version, versionLevel4)
 	}
 	if slices.Contains(e.Users, nil) || slices.Contains(e.Roles, nil) || slices.Contains(e.Aliases, nil) {
 		return nil, fmt.Errorf("%s has a null entry", FileName)

@@ -70,7 +70,7 @@ func TestEveryKindOfHashIsAccepted(t *testing.T) {
 
 func TestBadExportsAreRefused(t *testing.T) {
 	for want, edit := range map[string][2]string{
-		"version 3":      {`"version":1`, `"version":3`},
+		"version 4":      {`"version":1`, `"version":4`},
 		"null entry":     {`"users":[`, `"users":[null,`},
 		"password hash":  {"t=2", "t=0"},
 		"unknown role":   {`["admin"]`, `["other"]`},

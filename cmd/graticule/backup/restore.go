@@ -259,6 +259,12 @@ func (o *restoreOptions) restoreDatabase(ctx context.Context, out io.Writer, ser
 	if d.Capture != "" {
 		options["txLogEnrichment"] = d.Capture
 	}
+	if kept := d.ChangeRetention.Time; kept != 0 {
+		options["cdcRetentionTime"] = fmt.Sprintf("PT%dS", int64(kept.Seconds()))
+	}
+	if kept := d.ChangeRetention.Bytes; kept != 0 {
+		options["cdcRetentionSize"] = fmt.Sprint(kept)
+	}
 	for _, statement := range o.statements(d) {
 		if err := o.administer(ctx, out, server, statement+waitClause, map[string]any{"name": d.Name, "options": options}); err != nil {
 			return err

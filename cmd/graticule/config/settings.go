@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"graticule/graph/temporal"
+	"graticule/internal/bytesize"
 	"graticule/node"
 )
 
@@ -129,8 +130,8 @@ func generalSettings() []setting {
 		{"server.memory.pagecache.size", "0", "Memory for the graphs and indexes of all databases, at most half of what is available; 0 means a quarter.", size(func(c *node.Config) *int64 { return &c.Memory.PageCache })},
 		{"server.cluster.compression.enabled", "true", "Whether graph data on streams that this server opens to other regions is compressed.", negated(func(c *node.Config) *bool { return &c.NoCompression })},
 		{"db.cluster.raft.log.retained_size", "256m", "Raft log written between two snapshots of a database, and the most that is kept behind one.", size(func(c *node.Config) *int64 { return &c.RaftLogBytes })},
-		{"db.cdc.retention.time", "48h", "How long each replica keeps captured changes.", duration(func(c *node.Config) *time.Duration { return &c.ChangeRetentionTime }).whileRunning()},
-		{"db.cdc.retention.size", "2g", "Captured changes expire earlier once this much has followed them, counted before compression.", size(func(c *node.Config) *int64 { return &c.ChangeRetentionBytes }).whileRunning()},
+		{"db.cdc.retention.time", "48h", "How long each replica keeps captured changes, unless the database has the option `cdcRetentionTime`.", duration(func(c *node.Config) *time.Duration { return &c.ChangeRetentionTime }).whileRunning()},
+		{"db.cdc.retention.size", "2g", "Captured changes expire earlier once this much has followed them, counted before compression. A database's option `cdcRetentionSize` replaces it.", size(func(c *node.Config) *int64 { return &c.ChangeRetentionBytes }).whileRunning()},
 		{"server.disk.free.min", "128m", "Writes other than deletions and administration commands are refused while less than this is free on the volume of the data folder.", size(func(c *node.Config) *int64 { return &c.Disk.Low })},
 		{"server.disk.reserve", "32m", "Space kept in a file of the data folder, released for writes in flight when the volume is full. As much again is kept for the next start.", size(func(c *node.Config) *int64 { return &c.Disk.Reserve })},
 		{"server.scrub.enabled", "true", "Whether the files of all replicas are read and verified in the background.", negated(func(c *node.Config) *bool { return &c.NoScrub })},
@@ -345,21 +346,7 @@ func size(field func(*node.Config) *int64) kind {
 
 // parseSize reads Neo4j's byte settings: a number with an optional k, m, g or t
 // (binary multiples), optionally followed by iB or B.
-func parseSize(v string) (int64, error) {
-	s := strings.ToLower(strings.TrimSpace(v))
-	s = strings.TrimSuffix(strings.TrimSuffix(s, "b"), "i")
-	shift := 0
-	if s != "" {
-		if i := strings.IndexByte("kmgt", s[len(s)-1]); i >= 0 {
-			shift, s = 10*(i+1), s[:len(s)-1]
-		}
-	}
-	f, err := strconv.ParseFloat(strings.TrimSpace(s), 64)
-	if err != nil || f < 0 || f*float64(int64(1)<<shift) > 1<<62 {
-		return 0, fmt.Errorf("%q is not a size such as 512m or 2g", v)
-	}
-	return int64(f * float64(int64(1)<<shift)), nil
-}
+func parseSize(v string) (int64, error) { return bytesize.Parse(v) }
 
 // level reads which connections the Bolt port takes; policies knows of DISABLED.
 func level(c *node.Config, v string) error {

@@ -138,7 +138,7 @@ func databaseOptions(e ast.Expr, params *graph.Map) (seed string, err error) {
 			if policyOption(k) != "" || isCaptureOption(k) {
 				continue
 			}
-			return "", status.New(status.ArgumentError, "22N04", "Could not create database with unrecognised option(s): '%s'. Expected 'existingData', 'seedURI', 'seedRestoreUntil', 'archiveURI', 'archiveRetention', 'archiveRecipients', 'txLogEnrichment', "+policyOptionNames+". Other ways of seeding and choosing a store format are not available.", k)
+			return "", status.New(status.ArgumentError, "22N04", "Could not create database with unrecognised option(s): '%s'. Expected 'existingData', 'seedURI', 'seedRestoreUntil', 'archiveURI', 'archiveRetention', 'archiveRecipients', "+captureOptionNames+", "+policyOptionNames+". Other ways of seeding and choosing a store format are not available.", k)
 		}
 	}
 	return seed, nil

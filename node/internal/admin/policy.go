@@ -54,7 +54,7 @@ func (a *administration) alterPolicy(p catalog.Policy, options []ast.DatabaseOpt
 	for _, o := range options {
 		switch name := policyOption(o.Key); {
 		case name == "":
-			return p, invalidArgument("There is no option '%s' that could be altered. Expected 'txLogEnrichment', %s.", o.Key, policyOptionNames)
+			return p, invalidArgument("There is no option '%s' that could be altered. Expected %s, %s.", o.Key, captureOptionNames, policyOptionNames)
 		case o.Value != nil:
 			given[name] = literal(o.Value, a.params)
 		case name == optionSurvive:

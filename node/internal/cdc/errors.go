@@ -27,7 +27,7 @@ func (d Database) explain(err error, from string) error {
 	case errors.Is(err, graphstore.ErrChangesExpired):
 		return status.New(scanFailure, "52N38", "The changes after identifier '%s' are no longer retained by this server's "+
 			"replica of database '%s'. Load a snapshot, or accept the gap and go on from db.cdc.earliest(). "+
-			"See db.cdc.retention.time and db.cdc.retention.size.", from, d.Name)
+			"See db.cdc.retention.time and db.cdc.retention.size, and the options cdcRetentionTime and cdcRetentionSize.", from, d.Name)
 	case errors.Is(err, graphstore.ErrOtherCommit):
 		return invalid("52N27", "its transaction was committed at another time")
 	case errors.Is(err, graphstore.ErrUnknownCommit):

@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"cmp"
 	"context"
 
 	"graticule/catalog"
@@ -17,6 +18,18 @@ func captureSetting(def *catalog.Database) graphstore.CaptureSetting {
 	}
 	mode, _ := graphstore.ParseCaptureMode(def.Capture.Mode)
 	return graphstore.CaptureSetting{Mode: mode, Version: def.Capture.Version}
+}
+
+// changeRetention returns the limits of a database's change log: its options, or else this server's settings.
+func (n *Set) changeRetention(opened *catalog.Database) graphstore.ChangeRetention {
+	own, settings := opened.Capture.Retention, n.Dynamic().ChangeRetention
+	if state, _ := n.Catalog.State(); state != nil {
+		if now := state.Database(opened.Name); now != nil && now.ID == opened.ID {
+			own = now.Capture.Retention
+		}
+	}
+	settings.Time, settings.Bytes = cmp.Or(own.Time, settings.Time), cmp.Or(own.Bytes, settings.Bytes)
+	return settings
 }
 
 // wantedCapture returns the capture setting of this server's catalog.

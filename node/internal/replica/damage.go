@@ -45,7 +45,7 @@ func (n *Set) openStore(ctx context.Context, def catalog.Database, h *health) (_
 	cfg := graphstore.Config{
 		Dir: n.Path("databases", def.ID, "store"), Incarnation: def.Incarnation, Room: n.Room, Buffer: n.StoreBuffer(),
 		PageCache: n.PageCache, Logger: n.Log, Strict: true, Level: n.FormatLevel, FS: n.Host.FS(), OnFatal: n.Fatal,
-		ChangeRetention: func() graphstore.ChangeRetention { return n.Dynamic().ChangeRetention },
+		ChangeRetention: func() graphstore.ChangeRetention { return n.changeRetention(&def) },
 		OnStopped:       func(cause error) { n.quarantine(def, cause) },
 		OnDamage:        func(d graphstore.Damage) { n.noteDamage(&def, h, d) },
 	}
