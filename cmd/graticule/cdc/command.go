@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/url"
 	"os"
 	"runtime"
@@ -21,8 +22,11 @@ import (
 type options struct {
 	address, user, password, database string
 	cursor, from, selectors           string
-	snapshot, once                    bool
-	interval                          time.Duration
+	exclude                           []string
+	snapshot, once, markCommits       bool
+	interval, markProgress            time.Duration
+
+	selected []any // the parsed selectors
 }
 
 // Command returns the cdc command. Running it sets the process's time zone to UTC, and holds it to one thread.
@@ -33,6 +37,7 @@ func Command() *cobra.Command {
 		Short: "Print the changes of a database as JSON lines",
 		Long: `Prints each change event of a database whose option txLogEnrichment is FULL or DIFF, until it is interrupted.
 With --cursor it goes on where it has stopped. After a crash it may repeat events, and never skips one.
+For a composite database it prints those of all constituents, also of those that are added later.
 It retries while servers fail; a neo4j:// address lets it change to another one.`,
 		Example: "  NEO4J_PASSWORD=… graticule cdc -a neo4j://localhost:7687 --cursor shop.cursor --snapshot shop",
 		Args:    cobra.MaximumNArgs(1),
@@ -57,11 +62,15 @@ It retries while servers fail; a neo4j:// address lets it change to another one.
 	f.StringVarP(&o.password, "password", "p", "", "that user's password (default $NEO4J_PASSWORD)")
 	f.StringVarP(&o.database, "database", "d", "", "database (default $NEO4J_DATABASE, or the user's home database)")
 	f.StringVar(&o.cursor, "cursor", "", "file that keeps the position; if it exists, --from and --snapshot are ignored")
-	f.StringVar(&o.from, "from", "now", "where to begin: now, earliest, or after a change identifier")
+	f.StringVar(&o.from, "from", "now", "where to begin: now, earliest, a time such as 2026-03-01T14:30:00Z, "+
+		"or after a change identifier; for a composite, after DATABASE=ID,DATABASE=ID")
 	f.BoolVar(&o.snapshot, "snapshot", false, "begin by printing all nodes and relationships as creations")
 	f.StringVar(&o.selectors, "selectors", "", `selectors of db.cdc.query as JSON, such as '[{"select":"n","labels":["Person"]}]'`)
 	f.BoolVar(&o.once, "once", false, "exit after the changes that are there now")
 	f.DurationVar(&o.interval, "interval", 100*time.Millisecond, "pause after a poll that found nothing")
+	f.BoolVar(&o.markCommits, "mark-commits", false, "print a line after the last event of each transaction, and of a snapshot")
+	f.DurationVar(&o.markProgress, "mark-progress", 0, "print a line this often that says up to what time all changes are printed")
+	f.StringSliceVar(&o.exclude, "exclude", nil, "constituents of a composite that are not followed")
 	c.MarkFlagsMutuallyExclusive("from", "snapshot")
 	return c
 }
@@ -85,24 +94,42 @@ func (o *options) connect() (neo4j.DriverWithContext, error) {
 }
 
 func (o *options) run(ctx context.Context, stdout, stderr io.Writer) (err error) {
-	f := &follower{options: o, out: bufio.NewWriterSize(stdout, 64<<10), stdout: stdout, log: stderr}
-	if f.selected, err = parseSelectors(o.selectors); err != nil {
+	if o.selected, err = parseSelectors(o.selectors); err != nil {
 		return fmt.Errorf("--selectors: %w", err)
 	}
-	if o.interval <= 0 || o.from == "" {
-		return errors.New("--interval must be positive, and --from must not be empty")
+	if o.interval <= 0 || o.markProgress < 0 {
+		return errors.New("--interval and --mark-progress must be positive")
 	}
-	if f.saved, err = readCursor(o.cursor); err != nil {
+	out := &output{stdout: stdout, stderr: stderr, cursor: o.cursor, lines: bufio.NewWriterSize(stdout, 64<<10), positions: positions{}}
+	f := follower{options: o, out: out}
+	known, err := readCursor(o.cursor)
+	if err != nil {
 		return err
 	}
+	if known == nil {
+		if f.start, known, err = parseFrom(o.from, time.Now()); err != nil {
+			return fmt.Errorf("--from: %w", err)
+		}
+	}
+	maps.Copy(out.positions, known) // those of --from are saved only once a server has accepted one
 	if f.driver, err = o.connect(); err != nil {
 		return err
 	}
 	defer func() { _ = f.driver.Close(ctx) }() // nothing was written through it
-	if f.position = f.saved; f.position == "" {
-		if err := f.begin(ctx); err != nil {
+	return errors.Join(followAll(ctx, f, known), out.checkpoint())
+}
+
+// followAll follows an ordinary database, or the constituents of what turns out to be a composite.
+func followAll(ctx context.Context, f follower, known positions) error {
+	all := composite{template: f, known: positions{}}
+	maps.Copy(all.known, known)
+	if f.position = known[""]; len(f.exclude) == 0 && (known == nil || f.position != "") {
+		if err := f.follow(ctx); !hasStatus(err, statusComposite) {
 			return err
 		}
 	}
-	return errors.Join(f.follow(ctx), f.checkpoint())
+	if known[""] != "" {
+		return errors.New("a composite database needs a position for each constituent, as DATABASE=ID, not one change identifier")
+	}
+	return all.follow(ctx)
 }

@@ -30,6 +30,11 @@ func must(t testing.TB, err error) {
 
 // serve starts a server whose default database captures changes.
 func serve(t testing.TB) (uri string, run func(query string)) {
+	uri, _, run = serveWithHTTP(t)
+	return uri, run
+}
+
+func serveWithHTTP(t testing.TB) (uri, web string, run func(query string)) {
 	cfg := node.Config{DataDir: t.TempDir(), User: "neo4j", Password: "captured"}
 	cfg.Bolt.Listen, cfg.HTTP.Listen = freeport.Address(t, "tcp"), freeport.Address(t, "tcp")
 	cfg.Cluster.Listen = freeport.Address(t, "udp")
@@ -43,13 +48,18 @@ func serve(t testing.TB) (uri string, run func(query string)) {
 	must(t, err)
 	t.Cleanup(func() { _ = driver.Close(t.Context()) })
 	try := func(query string) error {
-		_, err := neo4j.ExecuteQuery(t.Context(), driver, query, map[string]any{"bytes": []byte{0, 255}}, neo4j.EagerResultTransformer)
+		session := driver.NewSession(t.Context(), neo4j.SessionConfig{})
+		defer func() { _ = session.Close(t.Context()) }()
+		result, err := session.Run(t.Context(), query, map[string]any{"bytes": []byte{0, 255}})
+		if err == nil {
+			_, err = result.Consume(t.Context())
+		}
 		return err
 	}
 	for began, poll := time.Now(), time.Tick(50*time.Millisecond); ; <-poll {
 		if err := try("ALTER DATABASE neo4j SET OPTION txLogEnrichment 'FULL'"); err == nil || time.Since(began) > 2*time.Minute {
 			must(t, err)
-			return uri, func(query string) { must(t, try(query)) }
+			return uri, cfg.HTTP.Listen, func(query string) { must(t, try(query)) }
 		}
 	}
 }

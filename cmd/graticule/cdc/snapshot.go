@@ -13,8 +13,8 @@ import (
 const (
 	constraintQuery = "SHOW CONSTRAINTS YIELD id, type, entityType, labelsOrTypes, properties " +
 		"RETURN type, entityType = 'RELATIONSHIP', labelsOrTypes[0], properties ORDER BY id"
-	nodeQuery = "MATCH (n) RETURN elementId(n), labels(n), properties(n)"
-	relQuery  = "MATCH (a)-[r]->(b) RETURN elementId(r), type(r), properties(r), " +
+	nodeColumns = "elementId(n), labels(n), properties(n)"
+	relColumns  = "elementId(r), type(r), properties(r), " +
 		"elementId(a), labels(a), [k IN $keys | a[k]], elementId(b), labels(b), [k IN $keys | b[k]]"
 )
 
@@ -43,13 +43,14 @@ func (f *follower) printSnapshot(ctx context.Context, tx neo4j.ExplicitTransacti
 		seq++
 		return f.print(nil, nil, seq, metadata, event)
 	}
-	err = eachRow(ctx, tx, nodeQuery, nil, func(row []any) error {
+	nodes := statement{clauses: nodeMatch(f.selected), columns: nodeColumns}
+	err = f.eachExactRow(ctx, tx, nodes, func(row []any) error {
 		properties, _ := row[2].(map[string]any)
 		event := keys.node(row[0], row[1], properties)
 		event["eventType"] = "n"
 		return created(event, map[string]any{"labels": row[1], "properties": properties})
 	})
-	if err != nil {
+	if err != nil || len(f.selected) > 0 && len(selecting(f.selected, "r")) == 0 {
 		return err
 	}
 	names := keys.nodeProperties()
@@ -60,13 +61,40 @@ func (f *follower) printSnapshot(ctx context.Context, tx neo4j.ExplicitTransacti
 		}
 		return keys.node(row[0], row[1], properties)
 	}
-	return eachRow(ctx, tx, relQuery, map[string]any{"keys": names}, func(row []any) error {
+	relationships := statement{"MATCH (a)-[r]->(b)", relColumns, map[string]any{"keys": names}}
+	return f.eachExactRow(ctx, tx, relationships, func(row []any) error {
 		properties, _ := row[2].(map[string]any)
 		return created(map[string]any{
 			"eventType": "r", "elementId": row[0], "type": row[1], "keys": keys.of(true, row[1], properties),
 			"start": end(row[3:6]), "end": end(row[6:9]),
 		}, map[string]any{"properties": properties})
 	})
+}
+
+// selecting returns the selectors that can match entities of a kind, "n" or "r".
+func selecting(selectors []any, kind string) (found []map[string]any) {
+	for _, s := range selectors {
+		if m, _ := s.(map[string]any); m["select"] == kind || m["select"] == "e" {
+			found = append(found, m)
+		}
+	}
+	return found
+}
+
+// nodeMatch returns a clause that finds at least the selected nodes, by their labels if all selectors name some.
+func nodeMatch(selectors []any) string {
+	var alternatives []string
+	for _, s := range selecting(selectors, "n") {
+		label := fmt.Sprint(append(list(s["labels"]), "")[0])
+		if label == "" || strings.ContainsAny(label, "`\\\x00") {
+			return "MATCH (n)"
+		}
+		alternatives = append(alternatives, "`"+label+"`")
+	}
+	if alternatives == nil {
+		return "MATCH (n)"
+	}
+	return "MATCH (n:" + strings.Join(alternatives, "|") + ")"
 }
 
 func list(v any) []any {

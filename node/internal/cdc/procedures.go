@@ -5,9 +5,11 @@ import (
 	"errors"
 	"strings"
 	"sync/atomic"
+	"time"
 
 	"graticule/cypher/exec"
 	"graticule/graph"
+	"graticule/graph/temporal"
 	"graticule/graphstore"
 	"graticule/status"
 )
@@ -26,10 +28,10 @@ type Reader struct {
 	ToldCurrent *atomic.Bool
 }
 
-// operationNamed returns "query", "current" or "earliest" for those procedures and their older names, or else "".
+// operationNamed returns the last part of the name of a procedure that reads the change log, or else "".
 func operationNamed(procedure string) string {
 	name, ok := strings.CutPrefix(strings.TrimPrefix(procedure, "db."), "cdc.")
-	if ok && (name == "query" || name == "current" || name == "earliest") {
+	if ok && (name == "query" || name == "current" || name == "earliest" || name == "idBefore") {
 		return name
 	}
 	return ""
@@ -54,7 +56,8 @@ func Procedures() (all []*exec.Procedure) {
 		"Returns a change identifier of another database as one of this database, if this one holds its transaction.",
 		oneIdentifier(Reader.translate))
 	translate.Admin = true
-	return append(all, translate)
+	return append(all, translate, exec.Declare("READ", "db.cdc.idBefore(time :: ZONED DATETIME) :: (id :: STRING)",
+		"Returns the change identifier after which come the changes committed at or after a time.", oneIdentifier(Reader.before)))
 }
 
 // withReader calls read with a Reader that has a snapshot.
@@ -101,6 +104,23 @@ func (r Reader) current(context.Context, []graph.Value) (graphstore.ChangePositi
 
 func (r Reader) earliest(context.Context, []graph.Value) (graphstore.ChangePosition, error) {
 	return r.Snapshot.EarliestChange()
+}
+
+func (r Reader) before(_ context.Context, args []graph.Value) (graphstore.ChangePosition, error) {
+	if len(args) == 0 || args[0].Kind() != graph.KindDateTime {
+		return graphstore.ChangePosition{}, status.New(status.TypeError, "22N01", "The time must be a ZONED DATETIME.")
+	}
+	at, err := r.Snapshot.ChangeBefore(time.Unix(args[0].EpochSeconds(), int64(args[0].NanosOfSecond())))
+	asked, reached := temporal.Format(args[0]), temporal.Format(timeValue(at.Time))
+	switch {
+	case errors.Is(err, graphstore.ErrBeforeCapture):
+		return at, status.New(invalidIdentifier, "52N29",
+			"Database '%s' has no changes from %s: Change Data Capture was last enabled at %s.", r.Name, asked, reached)
+	case errors.Is(err, graphstore.ErrChangesExpired):
+		return at, status.New(scanFailure, "52N38", "This server's replica of database '%s' no longer retains all changes "+
+			"from %s: those up to %s have expired.", r.Name, asked, reached)
+	}
+	return at, r.explain(err, "")
 }
 
 // translate never guesses: a copy of a database numbers its transactions anew, and a wrong position would be a gap.
