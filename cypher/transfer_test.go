@@ -108,14 +108,21 @@ func TestExportedFilesAreImported(t *testing.T) {
 		"json.all('a.json', {jsonFormat: 'JSON_ID_AS_KEYS'})": importJSON,
 		"csv.all('a.csv', {bulkImport: true})": "csv(" +
 			"[n IN ['', '.Named', '.Values.odd `label` <&> a%2Fb%2Ec'] | {fileName: 'a.nodes' + n + '.csv'}], " +
-			"[n IN ['LINK', 'odd type'] | {fileName: 'a.relationships.' + n + '.csv'}], {}); MATCH (n) REMOVE n.__csv_id",
+			"[n IN ['LINK', 'odd type'] | {fileName: 'a.relationships.' + n + '.csv'}], " +
+			"{ignoreBlankString: true, ignoreEmptyCellArray: true}); MATCH (n) REMOVE n.__csv_id",
 	} {
 		if got := from.text("CALL apoc.export." + export + " YIELD nodes, relationships"); got != "[4, 4]" {
 			t.Errorf("%s counts %s", export, got)
 		}
 		to := databaseIn(t, from.ImportDir)
-		if to.script("CALL apoc.import." + load); to.content() != from.content() {
-			t.Errorf("%s:\n got %s\nwant %s", export, to.content(), from.content())
+		want := from
+		if strings.HasPrefix(load, "csv") { // as in APOC, a blank text and a missing one are the same cell
+			want = everyType(t)
+			want.script(`MATCH (a) OPTIONAL MATCH (a)-[r]->() UNWIND [a, r] AS e UNWIND keys(e) AS k
+				WITH e, k WHERE e[k] IS :: STRING NOT NULL AND trim(toStringOrNull(e[k])) = '' SET e[k] = null`)
+		}
+		if to.script("CALL apoc.import." + load); to.content() != want.content() {
+			t.Errorf("%s:\n got %s\nwant %s", export, to.content(), want.content())
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"graticule/cypher/apoc"
 	"graticule/cypher/exec"
 	"graticule/graph"
 	"graticule/node/internal/activity"
@@ -14,7 +15,7 @@ import (
 // serverProcedures are those about this server.
 func (n *Node) serverProcedures() []*exec.Procedure {
 	s := graph.String
-	return append(n.settingProcedures(),
+	return append(append(n.settingProcedures(), apoc.LogProcedures(n.local.Log)...),
 		exec.Declare("DBMS", "dbms.security.reloadTLS()", "Reads the certificates of Bolt, HTTPS and the cluster port on this server again; changed files are also noticed by themselves.", func(*exec.ProcedureContext, []graph.Value) ([][]graph.Value, error) {
 			if err := errors.Join(n.boltTLS.reload(), n.httpsTLS.reload(), n.renewIdentity()); err != nil {
 				return nil, status.New(status.ProcedureCallFailed, "50N42", "Failed to invoke procedure `dbms.security.reloadTLS`: Caused by: %v", err)

@@ -3,7 +3,6 @@ package apoc
 import (
 	"cmp"
 	"fmt"
-	"strconv"
 	"strings"
 	"time"
 	"unicode"
@@ -19,11 +18,12 @@ type moment struct {
 	hour, minute, second, nanos int
 	date, clock                 bool
 	zone                        *time.Location // nil when there is none
+	partial                     string         // the letters that have a value although date or clock is false
 }
 
 func momentOf(t time.Time) moment {
 	year, month, day := t.Date()
-	return moment{year, int(month), day, t.Hour(), t.Minute(), t.Second(), t.Nanosecond(), true, true, t.Location()}
+	return moment{year, int(month), day, t.Hour(), t.Minute(), t.Second(), t.Nanosecond(), true, true, t.Location(), ""}
 }
 
 func (m moment) time() time.Time {
@@ -64,7 +64,7 @@ func temporalMoment(v graph.Value) (m moment, ok bool) {
 		m.date, m.zone = false, zoned(v.OffsetSeconds())
 	case graph.KindDuration:
 		d := v.AsDuration()
-		m = moment{int(d.Months / 12), int(d.Months % 12), int(d.Days), int(d.Seconds / 3600), int(d.Seconds / 60 % 60), int(d.Seconds % 60), int(d.Nanos), true, true, nil}
+		m = moment{int(d.Months / 12), int(d.Months % 12), int(d.Days), int(d.Seconds / 3600), int(d.Seconds / 60 % 60), int(d.Seconds % 60), int(d.Nanos), true, true, nil, ""}
 	default:
 		return m, false
 	}
@@ -102,19 +102,21 @@ type datePart struct {
 	n        int
 	text     string
 	optional datePattern
+	exact    bool // in the first part of an ISO pattern: the day must exist in its month
 }
 
 // The letters of Java's two kinds of patterns: the older has no optional parts and reads leniently.
 const (
 	simpleLetters = "GyYMLwWDdFEuaHkKhmsSzZX"
-	newerLetters  = "GyuDMLdQqYwWEecaHkKhmsSAnVvzOXxZ"
+	newerLetters  = "GyuDMLdQqYwWFEecaHkKhmsSAnVvzOXxZ"
 )
 
 func newPattern(text string) (datePattern, error) {
-	if named, ok := namedPatterns[strings.ToLower(text)]; ok {
-		text = named
+	named, ok := namedPatterns[strings.ToLower(text)]
+	p, _, err := readPattern([]rune(cmp.Or(named, text)), newerLetters)
+	if ok && strings.Contains(strings.ToLower(text), "iso_") {
+		p[0].exact = true
 	}
-	p, _, err := readPattern([]rune(text), newerLetters)
 	return p, err
 }
 
@@ -199,7 +201,8 @@ func (p datePattern) format(b []byte, m moment, simple bool) ([]byte, error) {
 		case part.letter == 0:
 			b = append(b, part.text...)
 			continue
-		case strings.ContainsRune("aHkKhmsSAn¤", part.letter) && !m.clock, strings.ContainsRune("VvzOXxZ", part.letter) && m.zone == nil, strings.ContainsRune("GyuDMLdQqYwWEec§", part.letter) && !m.date:
+		case strings.ContainsRune(m.partial, part.letter):
+		case strings.ContainsRune("aHkKhmsSAn¤", part.letter) && !m.clock, strings.ContainsRune("VvzOXxZ", part.letter) && m.zone == nil, strings.ContainsRune("GyuDMLdQqYwWFEec§", part.letter) && !m.date:
 			return b, unsupported(part.letter)
 		}
 		if zone := m.zone.String(); part.letter == 'V' && part.n == 1 && (zone == "Z" || strings.IndexAny(zone, "+-") == 0) {
@@ -221,8 +224,16 @@ func (p datePart) format(b []byte, m moment, simple bool) []byte {
 		}
 		return append(b, s...)
 	}
+	if simple && strings.ContainsRune("GyMLd", p.letter) {
+		if days := time.Date(m.year, time.Month(m.month), m.day, 0, 0, 0, 0, time.UTC).Unix() / 86400; days < gregorianStart {
+			m.year, m.month, m.day = julianDate(days)
+		}
+	}
 	switch letter := p.letter; letter {
 	case 'G':
+		if m.year < 1 {
+			return append(b, "BC"...)
+		}
 		return append(b, "AD"...)
 	case 'u', 'y', 'Y':
 		if letter == 'u' && simple {
@@ -232,12 +243,15 @@ func (p datePart) format(b []byte, m moment, simple bool) []byte {
 		if letter == 'Y' {
 			year, _ = week(m)
 		}
+		if simple && year < 1 { // of the era
+			year = 1 - year
+		}
 		if p.n == 2 {
 			year %= 100
 		}
 		return number(year)
 	case 'M', 'L':
-		if p.n > 2 && m.month > 0 {
+		if p.n > 2 && m.month > 0 && m.month <= 12 {
 			return word(time.Month(m.month).String(), 3)
 		}
 		return number(m.month)
@@ -308,9 +322,13 @@ func (p datePart) format(b []byte, m moment, simple bool) []byte {
 
 // zone writes a time zone or its offset.
 func (p datePart) zone(b []byte, m moment, simple bool) []byte {
-	name, offset := m.time().Zone()
+	offset := offsetAt(m.time())
 	switch p.letter {
 	case 'z', 'v':
+		name := displayName(m.time(), p.n > 3)
+		if simple && strings.IndexAny(name, "+-") == 0 {
+			b = append(b, "GMT"...)
+		}
 		return append(b, name...)
 	case 'V':
 		return append(b, m.zone.String()...)
@@ -357,35 +375,4 @@ func week(m moment) (year, n int) {
 	}
 	first := time.Date(t.Year(), 1, 1, 0, 0, 0, 0, time.UTC)
 	return t.Year(), (t.YearDay()-1+int(first.Weekday()))/7 + 1
-}
-
-// shortZones are zones that the older patterns know by short names.
-var shortZones = map[string]string{"PST": "America/Los_Angeles", "PDT": "America/Los_Angeles", "CST": "America/Chicago", "CDT": "America/Chicago", "EST": "EST", "EDT": "America/New_York"}
-
-// zoneNamed gives the zone of a name or offset, nil when there is none.
-func zoneNamed(name string) *time.Location {
-	if at := strings.IndexAny(name, "+-"); at == 0 || at == 3 && (strings.HasPrefix(name, "GMT") || strings.HasPrefix(name, "UTC")) {
-		digits := strings.ReplaceAll(name[at+1:], ":", "")
-		if len(digits) < 3 {
-			digits += "00"
-		}
-		n, err := strconv.Atoi(digits)
-		if err != nil || n > 1800 {
-			return nil
-		}
-		offset := n/100*3600 + n%100*60
-		if name[at] == '-' {
-			offset = -offset
-		}
-		return time.FixedZone(temporal.FormatOffset(int32(offset)), offset)
-	}
-	if name == "Z" {
-		return time.FixedZone("Z", 0)
-	}
-	name = cmp.Or(shortZones[name], name)
-	zone, err := temporal.Load(name)
-	if err != nil || name == "" || name == "Local" {
-		return nil
-	}
-	return zone
 }

@@ -2,45 +2,76 @@ package apoc
 
 import (
 	"fmt"
+	"maps"
 	"strconv"
 	"strings"
 	"time"
 )
 
-// dateReader reads a text by a pattern.
+// dateReader reads a text as Java's DateTimeFormatter does, whose fields must fit their widths and agree with each other.
 type dateReader struct {
 	text   string
 	at     int
-	simple bool
-	m      moment
-	pm     int // hours to add; -1 when neither AM nor PM was read
-	days   int // of the year
-	half   bool
-	seen   map[rune]bool
+	fields map[rune]int // by the pattern's letter; 'M' stands for L too, 'Q' for q, 'E' for e and c, and 'n' for S
+	exact  bool         // see datePart
+	zone   *time.Location
+	named  bool // the zone is more than an offset
 }
 
-// read gives the moment that a text tells, and where reading ended. What was not
-// told is that of 1970-01-01T00:00.
-func (p datePattern) read(text string, simple bool) (m moment, end int, ok bool) {
-	r := dateReader{text: text, simple: simple, pm: -1, m: moment{year: 1970, month: 1, day: 1}, seen: map[rune]bool{}}
-	ok = r.parts(p)
-	if r.half && r.pm >= 0 {
-		r.m.hour = r.m.hour%12 + r.pm
+// numeric tells whether a part is a number; simple is for the patterns of SimpleDateFormat.
+func (p datePart) numeric(simple bool) bool {
+	if strings.ContainsRune("MLQqec", p.letter) {
+		return p.n < 3
 	}
-	if r.days > 0 {
-		t := time.Date(r.m.year, 1, r.days, 0, 0, 0, 0, time.UTC)
-		r.m.month, r.m.day = int(t.Month()), t.Day()
+	return p.letter != 0 && strings.ContainsRune("yuYwWDdFHkKhmsS", p.letter) || !simple && (p.letter == 'n' || p.letter == 'A')
+}
+
+// digits returns how many digits a numeric part has at least and at most.
+func (p datePart) digits() (least, most int) {
+	switch {
+	case p.letter == 'S', p.n == 2 && !strings.ContainsRune("DnA", p.letter), p.letter == 'D' && p.n == 3:
+		return p.n, p.n
+	case p.letter == 'W', p.letter == 'e', p.letter == 'c':
+		return 1, 1
 	}
-	r.m.date = r.seen['y'] && (r.seen['M'] && r.seen['d'] || r.seen['D'])
-	r.m.clock = r.seen['H']
-	return r.m, r.at, ok
+	return p.n, 18
+}
+
+// dateNames returns the names of a field's values, and the value of the first.
+func dateNames(letter rune) (names []string, first int) {
+	switch letter {
+	case 'M':
+		return strings.Fields("January February March April May June July August September October November December"), 1
+	case 'E':
+		return strings.Fields("Monday Tuesday Wednesday Thursday Friday Saturday Sunday"), 1
+	case 'a':
+		return []string{"AM", "PM"}, 0
+	case 'G':
+		return []string{"BC", "AD"}, 0
+	}
+	return []string{"Q1", "Q2", "Q3", "Q4"}, 1
+}
+
+// findName returns the value whose full or short name a text begins with. The length is 0 if there is none.
+func findName(text string, letter rune, hasPrefix func(text, prefix string) bool, full, short bool) (value, length int) {
+	names, first := dateNames(letter)
+	for i, name := range names {
+		if full && hasPrefix(text, name) {
+			return first + i, len(name)
+		}
+		if name = name[:min(3, len(name))]; short && hasPrefix(text, name) {
+			return first + i, len(name)
+		}
+	}
+	return 0, 0
 }
 
 func (r *dateReader) parts(p datePattern) bool {
 	for i, part := range p {
 		switch {
 		case part.optional != nil:
-			if before := *r; !r.parts(part.optional) {
+			before := *r
+			if r.fields = maps.Clone(r.fields); !r.parts(part.optional) {
 				*r = before
 			}
 		case part.letter == 0:
@@ -48,183 +79,223 @@ func (r *dateReader) parts(p datePattern) bool {
 				return false
 			}
 			r.at += len(part.text)
-		default:
-			next := i+1 < len(p) && p[i+1].letter != 0 && strings.ContainsRune("yuMdDHhkKmsS", p[i+1].letter)
-			if !r.part(part, next) {
-				return false
-			}
+		case !r.part(part, p[i+1:]):
+			return false
 		}
 	}
 	return true
 }
 
-// part reads one part; before tells whether digits of another follow at once.
-func (r *dateReader) part(p datePart, before bool) bool {
-	letter := p.letter
-	switch letter {
-	case 'u', 'Y':
-		letter = 'y'
-	case 'L':
-		letter = 'M'
-	case 'k', 'K', 'h':
-		letter = 'H'
+// set records a field, and tells whether it agrees with what is known.
+func (r *dateReader) set(letter rune, value int) bool {
+	known, twice := r.fields[letter]
+	r.fields[letter] = value
+	return !twice || known == value
+}
+
+func (r *dateReader) part(p datePart, following datePattern) bool {
+	rest, letter := r.text[r.at:], p.letter
+	if i := strings.IndexRune("Lqec", letter); i >= 0 {
+		letter = rune("MQEE"[i])
 	}
-	r.seen[letter] = true
 	switch {
-	case letter == 'M' && p.n > 2:
-		for month := time.January; month <= time.December; month++ {
-			if r.word(month.String(), p.n) {
-				r.m.month = int(month)
-				return true
-			}
-		}
-		return false
-	case letter == 'E':
-		for day := time.Sunday; day <= time.Saturday; day++ {
-			if r.word(day.String(), p.n) {
-				return true
-			}
-		}
-		return false
-	case letter == 'a':
-		for i, name := range []string{"AM", "PM"} {
-			if r.word(name, 4) {
-				r.pm = 12 * i
-				return true
-			}
-		}
-		return false
-	case letter == 'G':
-		return r.word("AD", 4)
+	case strings.ContainsRune("VvzOXxZ", letter):
+		return r.readZone(p)
+	case letter == isoWeek:
+		return r.readISOWeek()
 	case letter == fraction:
-		if r.at == len(r.text) || r.text[r.at] != '.' {
+		if !strings.HasPrefix(rest, ".") {
 			return true
 		}
 		r.at++
-		return r.fraction(9)
-	case letter == 'S' && !r.simple:
-		return r.fraction(p.n)
-	case strings.ContainsRune("VvzOXxZ", letter):
-		return r.zone(letter)
+		return r.readFraction(min(leadingDigits(rest[1:]), 9))
+	case !p.numeric(false):
+		value, length := findName(rest, letter, strings.HasPrefix, p.n > 3, true)
+		r.at += length
+		return length > 0 && r.set(letter, value)
 	}
-	least, most := 1, 19
-	if !r.simple && p.n > 1 {
-		if least = p.n; letter != 'y' || p.n == 2 {
-			most = p.n
+	least, most := p.digits()
+	length := leadingDigits(rest)
+	if least < most { // it leaves digits to the numbers that follow at once
+		for i := 0; i < len(following) && following[i].numeric(false); i++ {
+			needed, _ := following[i].digits()
+			length = max(length-needed, min(length, least))
 		}
 	}
-	if before {
-		most = p.n
-	}
-	for r.simple && r.at < len(r.text) && r.text[r.at] == ' ' {
-		r.at++
-	}
-	end := r.at
-	for end < len(r.text) && end-r.at < most && '0' <= r.text[end] && r.text[end] <= '9' {
-		end++
-	}
-	n, err := strconv.Atoi(r.text[r.at:end])
-	if end-r.at < least || err != nil {
+	if length = min(length, most); length < least {
 		return false
 	}
-	if letter == 'y' && p.n == 2 && end-r.at == 2 {
-		if n += 2000; r.simple && n > time.Now().Year()+20 {
-			n -= 100
-		}
+	if letter == 'S' {
+		return r.readFraction(length)
 	}
-	r.at = end
-	switch letter {
-	case 'y':
-		r.m.year = n
-	case 'M':
-		r.m.month = n
-	case 'd':
-		r.m.day = n
-	case 'D':
-		r.days = n
-	case 'H':
-		r.m.hour, r.half = n, p.letter == 'h' || p.letter == 'K'
-		if p.letter == 'k' {
-			r.m.hour = n % 24
-		}
-	case 'm':
-		r.m.minute = n
-	case 's':
-		r.m.second = n
-	case 'S': // milliseconds
-		r.m.second += n / 1000
-		r.m.nanos = n % 1000 * 1e6
-	case 'n':
-		r.m.nanos = n
+	value, _ := strconv.Atoi(rest[:length])
+	switch r.at += length; {
+	case p.n == 2 && strings.ContainsRune("yuY", letter):
+		value += 2000
+	case letter == 'E' && value >= 1 && value <= 7: // counted from Sunday
+		value = (value+5)%7 + 1
 	}
-	return true
+	return r.set(letter, value)
 }
 
-// word reads a name or its first three letters.
-func (r *dateReader) word(name string, n int) bool {
-	for _, s := range []string{name, name[:min(3, len(name))]} {
-		rest := r.text[r.at:]
-		if len(rest) < len(s) || !strings.EqualFold(rest[:len(s)], s) || !r.simple && (rest[:len(s)] != s || n == 3 && len(s) > 3) {
-			continue
-		}
-		r.at += len(s)
-		return true
-	}
-	return false
+func (r *dateReader) readFraction(length int) bool {
+	nanos, _ := strconv.Atoi((r.text[r.at:r.at+length] + "000000000")[:9])
+	r.at += length
+	return length > 0 && r.set('n', nanos)
 }
 
-func (r *dateReader) fraction(most int) bool {
-	end := r.at
-	for end < len(r.text) && end-r.at < most && '0' <= r.text[end] && r.text[end] <= '9' {
-		end++
+// readISOWeek reads a date such as 2020-W27-4.
+func (r *dateReader) readISOWeek() bool {
+	var year, week, day int
+	const length = len("2020-W27-4")
+	text := r.text[r.at:min(r.at+length, len(r.text))]
+	if _, err := fmt.Sscanf(text, "%4d-W%2d-%1d", &year, &week, &day); err != nil || len(text) < length {
+		return false
 	}
-	digits := r.text[r.at:end]
-	r.m.nanos, _ = strconv.Atoi((digits + "000000000")[:9])
-	r.at = end
-	return digits != "" && (most == 9 || len(digits) == most)
+	t := time.Date(year, 1, 4+7*(week-1)+day-weekday(moment{year: year, month: 1, day: 4}), 0, 0, 0, 0, time.UTC)
+	_, found := t.ISOWeek()
+	r.at += length
+	return found == week && r.set('u', t.Year()) && r.set('D', t.YearDay()) && r.set('E', day)
 }
 
-// zone reads an offset such as +01:00 or the name of a zone.
-func (r *dateReader) zone(letter rune) bool {
+// readZone reads an offset in any form, and for the letters of zones also an id or a name.
+func (r *dateReader) readZone(p datePart) bool {
 	rest := r.text[r.at:]
-	for _, name := range []string{"GMT", "UTC"} {
-		if after, ok := strings.CutPrefix(rest, name); ok && after != "" && (after[0] == '+' || after[0] == '-') {
-			rest = after
-		}
+	zone, length := zoneAt(rest)
+	offset := offsetForm.FindStringSubmatch(rest[:length])
+	names := strings.ContainsRune("Vvz", p.letter)
+	if name := findZoneName(rest, nil); names && offset == nil && name.length > 0 &&
+		(zone == nil || name.length > length || name.length == length && p.letter != 'V' && p.n < 4) {
+		zone, length = zoneNamed(name.meant()), name.length
 	}
-	end := strings.IndexFunc(rest, func(c rune) bool { return !wordLetter(c) && c != '/' && c != '+' && c != '-' && c != ':' })
-	if end < 0 {
-		end = len(rest)
+	if zone != nil && names && offset != nil && offset[1] != "" {
+		zone = time.FixedZone(offset[1]+strings.TrimPrefix(zone.String(), "Z"), offsetAt(time.Time{}.In(zone)))
 	}
-	name := rest[:end]
-	if name == "" || strings.ContainsRune("XxZ", letter) && !r.simple && name != "Z" && name[0] != '+' && name[0] != '-' {
+	if zone == nil || !names && offset == nil && offsetAt(time.Time{}.In(zone)) != 0 {
 		return false
 	}
-	zone := zoneNamed(name)
-	if zone == nil {
-		return false
+	if names || r.zone == nil {
+		r.zone, r.named = zone, names
 	}
-	if letter == 'V' || r.m.zone == nil {
-		r.m.zone = zone
-	}
-	r.at = len(r.text) - len(rest) + end
+	r.at += length
 	return true
 }
 
-// strict makes the value that a text tells, and fails where one of its numbers cannot be.
-func (p datePattern) strict(text string) (moment, error) {
-	m, end, ok := p.read(text, false)
-	wrong := func(format string, args ...any) (moment, error) {
-		return m, &failure{"java.time.format.DateTimeParseException", "Text '" + text + "' could not be parsed" + fmt.Sprintf(format, args...)}
+// resolve makes a moment of the fields. It fails if they are out of range or disagree.
+func (r *dateReader) resolve() (m moment, ok bool) {
+	f := r.fields
+	if year, read := f['y']; read {
+		if era, read := f['G']; read && era == 0 {
+			year = 1 - year
+		}
+		if f['y'] < 1 || !r.set('u', year) {
+			return m, false
+		}
+	}
+	day, dated, dateOK := r.resolveDate()
+	if !dateOK || !r.resolveClock() {
+		return m, false
+	}
+	m = moment{year: f['u'], month: f['M'], day: f['d'], hour: f['H'], minute: f['m'], second: f['s'], nanos: f['n'], zone: r.zone}
+	if m.clock = r.has("Hm") || r.has("H") && !r.has("s") && !r.has("n"); m.clock {
+		if m.hour == 24 && m.minute+m.second+m.nanos == 0 {
+			m.hour, day = 0, day.AddDate(0, 0, 1)
+		}
+		if m.hour > 23 || m.minute > 59 || m.second > 59 || m.nanos > 999_999_999 {
+			return m, false
+		}
+	}
+	if m.date = dated; dated {
+		m.year, m.month, m.day = day.Year(), int(day.Month()), day.Day()
+	}
+	for _, letters := range []string{"uy", "ML", "d", "H", "m", "sS", "nS"} {
+		if r.has(letters[:1]) {
+			m.partial += letters
+		}
+	}
+	return m, true
+}
+
+func (r *dateReader) has(letters string) bool {
+	return !strings.ContainsFunc(letters, func(letter rune) bool {
+		_, read := r.fields[letter]
+		return !read
+	})
+}
+
+// resolveDate returns the day, if the fields tell one.
+func (r *dateReader) resolveDate() (day time.Time, found, ok bool) {
+	f := r.fields
+	date := func(year, month, day int) time.Time {
+		return time.Date(year, time.Month(month), day, 0, 0, 0, 0, time.UTC)
+	}
+	inWeek := func(first time.Time, week int) time.Time {
+		return first.AddDate(0, 0, 7*(week-1)+f['E']%7-int(first.Weekday()))
 	}
 	switch {
-	case !ok:
-		return wrong(" at index %d", end)
-	case end < len(text):
-		return wrong(", unparsed text found at index %d", end)
-	case m.month < 1 || m.month > 12 || m.day < 1 || m.day > 31 || m.hour > 23 || m.minute > 59 || m.second > 59:
-		return wrong(": one of its numbers is out of range")
+	case r.has("YwE"): // a week past the last one is the last one
+		day, ok = inWeek(date(f['Y'], 1, 1), f['w']), f['w'] >= 1 && f['w'] <= 53
+		if next := inWeek(date(f['Y']+1, 1, 1), 1); !day.Before(next) {
+			day = next.AddDate(0, 0, -7)
+		}
+	case r.has("uMWE"):
+		day, ok = inWeek(date(f['u'], f['M'], 1), f['W']), f['W'] >= 1 && f['W'] <= 6 && f['M'] >= 1 && f['M'] <= 12
+		delete(f, 'M')
+		delete(f, 'u')
+	case r.has("uMd"): // a day past the last one is the last one
+		day = date(f['u'], f['M'], min(f['d'], date(f['u'], f['M']+1, 0).Day()))
+		ok = f['d'] >= 1 && f['d'] <= 31 && (!r.exact || f['d'] == day.Day())
+		delete(f, 'd')
+	case r.has("uD"):
+		day, ok = date(f['u'], 1, f['D']), true
+	default:
+		return day, false, true
 	}
-	m.day = min(m.day, time.Date(m.year, time.Month(m.month)+1, 0, 0, 0, 0, 0, time.UTC).Day())
-	return m, nil
+	m := momentOf(day)
+	weekYear, weekNumber := week(m)
+	for letter, value := range map[rune]int{
+		'u': m.year, 'M': m.month, 'd': m.day, 'D': day.YearDay(), 'E': weekday(m), 'Q': (m.month + 2) / 3, 'Y': weekYear,
+	} {
+		ok = r.set(letter, value) && ok
+	}
+	return day, true, ok && (r.has("YwE") || r.set('w', weekNumber)) && m.year <= 999_999_999
+}
+
+// resolveClock turns the other ways to tell the hour into the field H.
+func (r *dateReader) resolveClock() bool {
+	f := r.fields
+	switch {
+	case r.has("k") && (f['k'] > 24 || !r.set('H', f['k']%24)),
+		r.has("h") && (f['h'] > 12 || !r.set('K', f['h']%12)),
+		r.has("Ka") && (f['K'] > 11 || !r.set('H', f['K']+12*f['a'])),
+		r.has("A") && (!r.set('H', f['A']/3_600_000) || !r.set('m', f['A']/60_000%60) || !r.set('s', f['A']/1000%60) ||
+			!r.set('n', f['A']%1000*1e6)):
+		return false
+	}
+	return !r.has("H") || r.set('a', f['H']%24/12)
+}
+
+// strict reads a whole text. The reader holds what the moment has no place for.
+func (p datePattern) strict(text string) (moment, *dateReader, error) {
+	r := &dateReader{text: text, fields: map[rune]int{}, exact: len(p) > 0 && p[0].exact}
+	why := ": its fields are out of range, or disagree"
+	if !r.parts(p) {
+		why = fmt.Sprintf(" at index %d", r.at)
+	} else if r.at < len(text) {
+		why = fmt.Sprintf(", unparsed text found at index %d", r.at)
+	} else if m, ok := r.resolve(); ok {
+		return m, r, nil
+	}
+	return moment{}, r, &failure{"java.time.format.DateTimeParseException", "Text '" + text + "' could not be parsed" + why}
+}
+
+// zoneLabel returns the `zoneid` of apoc.date.fields.
+func (r *dateReader) zoneLabel() string {
+	if !r.named {
+		return "UTC"
+	}
+	if g := groupOf(r.zone.String()); g != nil {
+		return g.generic
+	}
+	return r.zone.String()
 }

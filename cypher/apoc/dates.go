@@ -35,7 +35,7 @@ func unitOf(v graph.Value) (int64, error) {
 // zoneOf gives a time zone, UTC where there is none of that name; an offset needs GMT before it.
 func zoneOf(v graph.Value) *time.Location {
 	name := textOr(v, "")
-	if zone := zoneNamed(name); zone != nil && strings.IndexAny(name, "+-") != 0 {
+	if zone := zoneNamed(name); zone != nil && (!offsetForm.MatchString(name) || strings.HasPrefix(name, "GMT")) {
 		return zone
 	}
 	return time.UTC
@@ -73,14 +73,11 @@ func readTime(text string, pattern, zone graph.Value) (time.Time, error) {
 	if err != nil {
 		return time.Time{}, err
 	}
-	m, _, ok := p.read(text, true)
+	t, ok := p.readLeniently(text, zoneOf(zone))
 	if !ok {
-		return time.Time{}, &failure{"java.text.ParseException", `Unparseable date: "` + text + `"`}
+		return t, &failure{"java.text.ParseException", `Unparseable date: "` + text + `"`}
 	}
-	if m.zone == nil {
-		m.zone = zoneOf(zone)
-	}
-	return m.time(), nil
+	return t, nil
 }
 
 // dateFunctions are apoc.date.* and apoc.temporal.*.
@@ -103,11 +100,11 @@ func dateFunctions() []*fn.Function {
 			if err != nil || a[0].IsNull() {
 				return graph.Null, err
 			}
-			return written(time.UnixMilli(converted(a[0].AsInt(), unit, 1)).In(zoneOf(a[3])), textOrDefault(a[2], defaultPattern))
+			return written(inLegacyZone(time.UnixMilli(converted(a[0].AsInt(), unit, 1)), zoneOf(a[3])), textOrDefault(a[2], defaultPattern))
 		}),
 		ofNulls("apoc.date.parse(time :: STRING, unit = ms :: STRING, "+zoned+" :: STRING) :: INTEGER", "The time since 1970 that a text tells by a pattern.", func(_ *fn.Context, a []graph.Value) (graph.Value, error) {
 			text := textOr(a[0], "")
-			if text == "" {
+			if strings.TrimSpace(text) == "" {
 				return graph.Null, nil
 			}
 			unit, err := unitOf(a[1])
@@ -151,7 +148,7 @@ func dateFunctions() []*fn.Function {
 			if err != nil {
 				return graph.Null, err
 			}
-			m, err := from.strict(a[0].AsString())
+			m, _, err := from.strict(a[0].AsString())
 			if err != nil {
 				return graph.Null, err
 			}
@@ -187,27 +184,26 @@ func dateFunctions() []*fn.Function {
 			if err != nil {
 				return graph.Null, err
 			}
-			m, err := p.strict(a[0].AsString())
+			m, read, err := p.strict(a[0].AsString())
 			if err != nil {
 				return graph.Null, err
 			}
-			put := func(name string, n int) { out.Put(name, graph.Int(int64(n))) }
+			put := func(name, letter string, whole bool, n int) {
+				if whole || read.has(letter) {
+					out.Put(name, graph.Int(int64(n)))
+				}
+			}
+			put("years", "u", m.date, m.year)
+			put("months", "M", m.date, m.month)
+			put("days", "d", m.date, m.day)
 			if m.date {
-				put("years", m.year)
-				put("months", m.month)
-				put("days", m.day)
-				put("weekdays", weekday(m))
+				read.fields['E'] = weekday(m)
 			}
-			if m.clock {
-				put("hours", m.hour)
-				put("minutes", m.minute)
-				put("seconds", m.second)
-			}
-			zone := "UTC"
-			if m.zone != nil && strings.Contains(m.zone.String(), "/") {
-				zone, _ = m.time().Zone()
-			}
-			out.Put("zoneid", graph.String(zone))
+			put("weekdays", "E", m.date, read.fields['E'])
+			put("hours", "H", m.clock, m.hour)
+			put("minutes", "m", m.clock, m.minute)
+			put("seconds", "s", m.clock, m.second)
+			out.Put("zoneid", graph.String(read.zoneLabel()))
 			return graph.MapOf(out), nil
 		}),
 		function("apoc.date.fromISO8601(time :: STRING) :: INTEGER", "The milliseconds since 1970 of a time such as 2020-01-02T03:04:05Z.", func(_ *fn.Context, a []graph.Value) (graph.Value, error) {
@@ -215,7 +211,7 @@ func dateFunctions() []*fn.Function {
 			if err != nil {
 				return graph.Null, err
 			}
-			m, err := p.strict(a[0].AsString())
+			m, _, err := p.strict(a[0].AsString())
 			return graph.Int(m.time().UnixMilli()), err
 		}),
 		ofNulls("apoc.date.toISO8601(time :: INTEGER, unit = ms :: STRING) :: STRING", "A time since 1970 such as 2020-01-02T03:04:05.000Z.", func(_ *fn.Context, a []graph.Value) (graph.Value, error) {

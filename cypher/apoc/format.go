@@ -65,12 +65,17 @@ func javaText(v graph.Value) string {
 	return textOf(v)
 }
 
-// violated is the error of a check that did not hold. Its message is a format when there are values.
-func violated(message string, values graph.Value) error {
+// filledMessage returns a message, which is a format when there are values.
+func filledMessage(message string, values graph.Value) (string, error) {
 	if len(values.AsListOrNil()) == 0 {
-		return failed("%s", message)
+		return message, nil
 	}
-	text, err := javaFormat(message, values.AsList(), "en")
+	return javaFormat(message, values.AsList(), "en")
+}
+
+// violated is the error of a check that did not hold.
+func violated(message string, values graph.Value) error {
+	text, err := filledMessage(message, values)
 	if err != nil {
 		return err
 	}
@@ -187,7 +192,7 @@ func (s spec) format(v graph.Value) (string, error) {
 	default:
 		return "", &failure{"java.util.IllegalFormatConversionException", s.verb + " != " + javaClass(v)}
 	}
-	if r := []rune(text); s.precision >= 0 && s.precision < len(r) && strings.Contains("bsh", strings.ToLower(s.verb)) {
+	if r := []rune(text); s.precision >= 0 && s.precision < len(r) && (v.IsNull() || strings.Contains("bsh", strings.ToLower(s.verb))) {
 		text = string(r[:s.precision])
 	}
 	if s.verb == strings.ToUpper(s.verb) {

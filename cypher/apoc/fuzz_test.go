@@ -3,6 +3,7 @@ package apoc
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"graticule/cypher/fn"
 	"graticule/graph"
@@ -25,6 +26,24 @@ func FuzzJSONStream(f *testing.F) {
 		err := eachJSON(&fn.Context{}, strings.NewReader(text), into(&streamed))
 		if (err == nil) != (wholeErr == nil) || err == nil && strings.Join(whole, " ") != strings.Join(streamed, " ") {
 			t.Errorf("streamed %v, %v; whole %v, %v", streamed, err, whole, wholeErr)
+		}
+	})
+}
+
+func FuzzDatePatterns(f *testing.F) {
+	f.Add("Wed Jul 10 12:00:00 CEST 2024", "EEE MMM dd HH:mm:ss zzz yyyy")
+	f.Add("24-W53-7 -1 2020-W27-4", "YY-'W'ww-u D §")
+	f.Add("202413 1.5+02:00:30", "yyyyMM[ A¤]XXX")
+	f.Fuzz(func(_ *testing.T, text, pattern string) {
+		if p, err := simplePattern(pattern); err == nil {
+			if t, ok := p.readLeniently(text, time.UTC); ok {
+				_, _ = p.format(nil, momentOf(t), true)
+			}
+		}
+		if p, err := newPattern(pattern); err == nil {
+			if m, _, err := p.strict(text); err == nil {
+				_, _ = p.format(nil, m, false)
+			}
 		}
 	})
 }

@@ -13,7 +13,7 @@ import (
 	"graticule/internal/csvgraph"
 )
 
-// csvImport reads files with the headers of neo4j-admin.
+// csvImport reads files with the headers of neo4j-admin, and their cells as APOC does.
 type csvImport struct {
 	*importer
 	spaces csvgraph.Spaces
@@ -33,6 +33,7 @@ func (im *importer) csv() error {
 	options := &csvgraph.Options{
 		Delimiter: comma[0], Quote: quote[0], ArrayDelimiter: between, Multiline: csvgraph.MultilineAlways,
 		IntegerIDs: !truth(im.config, "stringIds", true), IDProperty: "__csv_id",
+		APOC: true, IgnoreEmptyLists: truth(im.config, "ignoreEmptyCellArray", false),
 		IgnoreEmpty: truth(im.config, "ignoreBlankString", false), SkipRows: number(im.config, "skipLines", 1) - 1,
 		Key: func(name string) graph.KeyID {
 			in.keys = append(in.keys, name)

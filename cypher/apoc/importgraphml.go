@@ -66,13 +66,14 @@ func (im *importer) graphML() error {
 }
 
 func (r *graphMLReader) read(text io.Reader) error {
+	charset, _ := charsetOf(r.config) // applied already
+	text, err := xmlText(text, charset != nil)
+	if err != nil {
+		return err
+	}
 	meter := &attributeMeter{c: r.c.Functions(), in: text}
 	limited := &io.LimitedReader{R: meter}
 	d := xml.NewDecoder(limited)
-	d.CharsetReader = declaredCharset
-	if charset, _ := charsetOf(r.config); charset != nil { // applied already
-		d.CharsetReader = func(_ string, in io.Reader) (io.Reader, error) { return in, nil }
-	}
 	var open []int64 // for each enclosing element, the bytes of the start tags up to it, which the decoder keeps
 	for {
 		limited.N, meter.signs = graphMLElementMax, 0

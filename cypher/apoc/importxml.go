@@ -71,7 +71,7 @@ func (im *xmlImport) document(document *xmlNode) error {
 		properties.Put("url", source)
 	}
 	children := document.children
-	if first := children[0]; first.kind == xpath.CommentNode && first.name.Local == "xml" {
+	if first := children[0]; first.kind == xpath.CommentNode && strings.EqualFold(first.name.Local, "xml") {
 		children = children[1:]
 		for _, m := range xmlPseudoAttribute.FindAllStringSubmatch(first.text, -1) {
 			properties.Put("_xml"+strings.ToUpper(m[1][:1])+m[1][1:], graph.String(m[2]))

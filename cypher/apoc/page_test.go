@@ -15,7 +15,7 @@ var update = flag.Bool("update", false, "write the generated part of docs/apoc.m
 var absent = []struct{ patterns, why string }{
 	{"export.arrow.* load.arrow*", "[Export](export.md) to Cypher, CSV, JSON or GraphML."},
 	{"spatial.*eocode*", "They call outside services. Use `apoc.load.json` with the service's URL."},
-	{"log.stream", "The server writes no log files."},
+	{"log.stream", "Statements cannot read the server's [logs](logs.md)."},
 	{"example.movies", "The data set is not shipped. Run its Cypher script with `graticule shell -f`."},
 }
 
@@ -34,6 +34,11 @@ func core(t *testing.T) (all []entry) {
 	return all
 }
 
+// ofCore returns the built-in names that are not those of APOC Extended.
+func ofCore() []entry {
+	return slices.DeleteFunc(catalog(), func(e entry) bool { return strings.HasPrefix(e.name, "apoc.log.") })
+}
+
 func find(all []entry, e entry) int {
 	return slices.IndexFunc(all, func(x entry) bool { return x.kind == e.kind && x.name == e.name })
 }
@@ -42,7 +47,7 @@ func TestSignaturesAreAPOCs(t *testing.T) {
 	// These take more than APOC's.
 	wider := strings.NewReplacer("file =  :: STRING", "file :: STRING", "jsonArray(url :: ANY", "jsonArray(url :: STRING")
 	theirs := core(t)
-	for _, e := range catalog() {
+	for _, e := range ofCore() {
 		if at := find(theirs, e); at < 0 {
 			t.Errorf("APOC has no %s %s", e.kind, e.name)
 		} else if wider.Replace(e.signature) != wider.Replace(theirs[at].signature) {
@@ -69,7 +74,7 @@ func TestPage(t *testing.T) {
 }
 
 func absentSection(t *testing.T) string {
-	ours, theirs := catalog(), core(t)
+	ours, theirs := ofCore(), core(t)
 	left := slices.DeleteFunc(slices.Clone(theirs), func(e entry) bool { return find(ours, e) >= 0 })
 	section := fmt.Sprintf("\n## Absent\n\n%d of APOC core's %d procedures and functions are built in. These are not:\n\n"+
 		"| Names | Why, and what to use |\n|---|---|\n", len(ours), len(theirs))

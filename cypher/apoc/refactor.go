@@ -67,7 +67,8 @@ func mergeNodes(c *call) ([][]graph.Value, error) {
 	var nodes []graph.Value
 	seen := map[graph.NodeID]bool{}
 	for _, n := range c.arg("nodes").AsListOrNil() {
-		if n.Kind() == graph.KindNode && !seen[n.NodeID()] {
+		// Groups of duplicates overlap: a node that is gone is skipped, unless it is the one to merge into.
+		if n.Kind() == graph.KindNode && !seen[n.NodeID()] && (nodes == nil || !c.Graph.NodeDeleted(n.NodeID())) {
 			seen[n.NodeID()] = true
 			nodes = append(nodes, graph.NodeRef(n.NodeID()))
 		}

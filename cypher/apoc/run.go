@@ -2,12 +2,10 @@ package apoc
 
 import (
 	"context"
-	"fmt"
 	"strings"
 	"time"
 
 	"graticule/cypher/exec"
-	"graticule/cypher/fn"
 	"graticule/graph"
 )
 
@@ -56,7 +54,7 @@ func running() []*exec.Procedure {
 		procedure("DEFAULT", "apoc.util.validate(predicate :: BOOLEAN, message :: STRING, params :: LIST<ANY>)", "Fails with a message when the condition is true.",
 			func(c *call) ([][]graph.Value, error) {
 				if c.arg("predicate").IsTrue() {
-					return nil, failed("%s", formatted(c.text("message"), c.arg("params")))
+					return nil, violated(c.text("message"), c.arg("params"))
 				}
 				return nil, nil
 			}))
@@ -118,29 +116,6 @@ func runMany(c *call) (out [][]graph.Value, err error) {
 		}
 	}
 	return out, nil
-}
-
-// formatted puts values into a message in the manner of %s and %d.
-func formatted(message string, values graph.Value) string {
-	var args []any
-	for _, v := range values.AsListOrNil() {
-		switch v.Kind() {
-		case graph.KindInt:
-			args = append(args, v.AsInt())
-		case graph.KindFloat:
-			args = append(args, v.AsFloat())
-		default:
-			args = append(args, fn.ToText(v))
-		}
-	}
-	if len(args) == 0 {
-		return message
-	}
-	text := fmt.Sprintf(message, args...)
-	if at := strings.Index(text, "%!(EXTRA"); at >= 0 {
-		text = text[:at]
-	}
-	return text
 }
 
 func sleep(c *call) ([][]graph.Value, error) {

@@ -70,7 +70,8 @@ type entry struct{ kind, name, description, signature string }
 
 // catalog lists the procedures and then the functions, each by name.
 func catalog() (all []entry) {
-	for _, p := range slices.Concat(Procedures(), JobProcedures(nil), TriggerProcedures(nil), []*exec.Procedure{RunSchema(nil)}) {
+	for _, p := range slices.Concat(Procedures(), JobProcedures(nil), TriggerProcedures(nil), LogProcedures(nil),
+		[]*exec.Procedure{RunSchema(nil)}) {
 		all = append(all, entry{"procedure", p.Name, p.Description, p.Signature})
 	}
 	for _, f := range Functions() {

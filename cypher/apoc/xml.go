@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/antchfx/xpath"
-	"golang.org/x/text/encoding/htmlindex"
 
 	"graticule/cypher/exec"
 	"graticule/cypher/fn"
@@ -53,15 +52,6 @@ func (n *xmlNode) root() *xmlNode {
 	return nil
 }
 
-// declaredCharset is an xml.Decoder's CharsetReader.
-func declaredCharset(name string, in io.Reader) (io.Reader, error) {
-	e, err := htmlindex.Get(name)
-	if err != nil || strings.HasPrefix(strings.ToUpper(name), "UTF-16") { // decoded by its byte order mark
-		return in, err
-	}
-	return e.NewDecoder().Reader(in), nil
-}
-
 // attributeMeter keeps one tag within the memory of the transaction. A decoder builds all attributes before it returns
 // the tag, so they are counted beforehand by their equals signs.
 type attributeMeter struct {
@@ -82,10 +72,15 @@ func (m *attributeMeter) Read(b []byte) (int, error) {
 
 // parseXML reads a document. It has no DOCTYPE, so nothing is fetched and no entity is expanded.
 func parseXML(c *fn.Context, in io.Reader) (*xmlNode, error) {
+	in, err := xmlText(in, false)
+	if syntax, ok := errors.AsType[*xml.SyntaxError](err); ok {
+		return nil, &failure{"org.xml.sax.SAXParseException", syntax.Msg}
+	} else if err != nil {
+		return nil, err
+	}
 	meter := &attributeMeter{c: c, in: in}
 	limited := &io.LimitedReader{R: meter, N: xmlMax + 1}
 	d := xml.NewDecoder(limited)
-	d.CharsetReader = declaredCharset
 	document := &xmlNode{kind: xpath.RootNode}
 	b := xmlBuilder{at: document}
 	for {
@@ -136,7 +131,12 @@ func (b *xmlBuilder) take(token xml.Token) error {
 			return &xml.SyntaxError{Msg: fmt.Sprintf("elements are nested deeper than %d", xmlDepthMax)}
 		}
 		b.at = b.at.add(&b.at.children, &xmlNode{kind: xpath.ElementNode, name: t.Name})
+		seen := map[xml.Name]bool{}
 		for _, a := range t.Attr {
+			if seen[a.Name] {
+				return &xml.SyntaxError{Msg: fmt.Sprintf("<%s> has the attribute %s twice", t.Name.Local, a.Name.Local)}
+			}
+			seen[a.Name] = true
 			b.at.add(&b.at.attributes, &xmlNode{kind: xpath.AttributeNode, name: a.Name, text: a.Value})
 		}
 		b.nodes += int64(len(t.Attr))

@@ -40,6 +40,9 @@ type Options struct {
 	NarrowNumbers bool   // byte, short, int and float keep their width outside lists too
 	Zone          string // of temporal values without one; "": UTC
 
+	APOC             bool // cells are read by the rules of apoc.import.csv (apoc.go)
+	IgnoreEmptyLists bool // with APOC: an empty cell is no list of one empty text
+
 	IgnoreExtra bool  // fields beyond the header
 	IgnoreEmpty bool  // "" is no property
 	SkipHeaders bool  // the header may be repeated
@@ -196,7 +199,7 @@ func (g *Group) fill(fields [][]byte) error {
 	}
 	for i, text := range fields {
 		c := &g.columns[i]
-		if len(text) == 0 && (text == nil || g.IgnoreEmpty || c.array || c.kind != "string" && c.kind != "char") {
+		if g.absent(c, text) {
 			continue
 		}
 		if (c.role == labels || c.role == relType) && bytes.IndexByte(text, 0) >= 0 {

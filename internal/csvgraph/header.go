@@ -118,8 +118,14 @@ func (g *Group) readColumn(c *column, text string) (err error) {
 		}
 	}
 	c.kind = strings.ToLower(cmp.Or(options["id-type"], c.kind, "string"))
-	if c.parse, err = g.parserOf(c, options); err == nil && c.array {
+	if c.parse, err = g.parserOf(c, options); err != nil {
+		return err
+	}
+	if g.APOC {
+		c.parse = apocParser(c, c.parse)
+	}
+	if c.array {
 		c.parse = g.listOf(c.parse, c.kind == "byte")
 	}
-	return err
+	return nil
 }

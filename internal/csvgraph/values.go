@@ -35,7 +35,7 @@ func Parse(kind, text string) (graph.Value, error) {
 
 // parserOf gives the parser of a column's values, or of their elements.
 func (g *Group) parserOf(c *column, options map[string]string) (parser, error) {
-	narrow := c.array || g.NarrowNumbers
+	narrow := c.array && (!g.APOC || c.kind == "byte") || g.NarrowNumbers
 	if bits, ok := integers[c.kind]; ok {
 		if !narrow {
 			bits = 64
@@ -92,6 +92,9 @@ func (g *Group) listOf(each parser, asBytes bool) parser {
 			return graph.Null, fmt.Errorf("a list has more than %d elements", elementsMax)
 		}
 		parts := g.split(text)
+		for g.APOC && text != "" && len(parts) > 0 && parts[len(parts)-1] == "" {
+			parts = parts[:len(parts)-1]
+		}
 		list := make([]graph.Value, len(parts))
 		for i, part := range parts {
 			var err error
