@@ -1,5 +1,5 @@
 # Composite databases, and many databases on one cluster. Needs Linux and python3.
-.PHONY: shards-test shards-drivers spark-test bench-shards bench-idle-databases
+.PHONY: shards-test bank-test shards-drivers spark-test bench-shards bench-idle-databases
 SHARDS = PYTHONPATH=build/shards python3
 
 build/shards/ready:
@@ -12,6 +12,8 @@ build/spark/ready: e2e/shards/spark/pom.xml
 
 shards-test: build build/shards/ready ## shards beyond one disk, moved under load, and with frozen regions: ONLY=move
 	$(SHARDS) e2e/shards/operate.py $(ONLY)
+bank-test: build build/shards/ready ## examples/bank under kills, moves and a split: TRANSFERS=10000 SEED=1
+	$(SHARDS) e2e/shards/transfers.py $(or $(TRANSFERS),10000) $(or $(SEED),1)
 shards-drivers: build ## a composite under the four official drivers, through neo4j:// and through HAProxy
 	E2E_SHARDS=1 E2E_ONLY="python javascript go java" scripts/e2e
 	E2E_SHARDS=1 E2E_ONLY="python javascript go java" E2E_BALANCER=1 scripts/e2e
