@@ -97,7 +97,7 @@ func TestCountedPathsEqualEnumeratedOnes(t *testing.T) {
 			if m.Workers = nil; i%2 == 0 {
 				m.Workers = &exec.Workers{Limit: 2, Rows: 1}
 			}
-			m.same(drawn(r, "", "", "PROFILE ")+query, match+" WITH * RETURN "+result)
+			m.same(drawn(r, "", "", "PROFILE ")+query, match+" WITH * SKIP 0 RETURN "+result)
 			counted++
 		}
 	}
@@ -142,7 +142,7 @@ func TestNodesMatchedOnTheirOwnMakeNoProduct(t *testing.T) {
 		"MATCH (a:A) MATCH (b:N) MATCH (a)-[r:X]->(b) RETURN a.k, r.w, b.k",
 		"MATCH (a:A) WHERE a.v > 1 MATCH (b {v: a.v}) MATCH (a)--()--(b) WHERE b.k > 3 MATCH (b)--(c) RETURN a.k, count(c)",
 	} {
-		m.same(query, strings.ReplaceAll(query, " MATCH", " WITH * MATCH"))
+		m.same(query, strings.ReplaceAll(query, " MATCH", " WITH * SKIP 0 MATCH"))
 	}
 	if m.plans("MATCH (a:A) MATCH (b:N) MATCH (a)-[r:X]->(b) RETURN a, r, b", "Expand(Into)") {
 		t.Error("all pairs of nodes are tried")
@@ -195,7 +195,7 @@ func TestCountedPairsEqualEnumeratedOnes(t *testing.T) {
 			if m.Workers = nil; i%2 == 0 {
 				m.Workers = &exec.Workers{Limit: 2, Rows: 1}
 			}
-			m.same(drawn(r, "", "", "PROFILE ")+query, match+" WITH * RETURN "+result)
+			m.same(drawn(r, "", "", "PROFILE ")+query, match+" WITH * SKIP 0 RETURN "+result)
 			counted++
 		}
 	}
@@ -209,7 +209,7 @@ func TestCountedPairsWithManyDistinctValues(t *testing.T) {
 	m.answer(`MATCH (n) SET n.k = n.k % 6000 WITH collect(n) AS all UNWIND range(0, 27999) AS i
 		WITH all[i / 4] AS a, all[i * 31 % 6997] AS b CREATE (a)-[:X]->(b)`)
 	const match, result = "MATCH (a)-->(c)-->()-->() WHERE a.k < c.k ", "RETURN a.v, sum(c.k), count(*)"
-	if m.same(match+result, match+"WITH * "+result); !m.plans(match+result, "CountPaths") {
+	if m.same(match+result, match+"WITH * SKIP 0 "+result); !m.plans(match+result, "CountPaths") {
 		t.Error("the pattern was enumerated")
 	}
 	if m.plans("MATCH (a)-->()-->(c) WHERE a.k < c.k RETURN sum(c.k - a.k)", "CountPaths") {
@@ -225,7 +225,7 @@ func TestCountedChainsEqualEnumeratedOnes(t *testing.T) {
 			drawn(r, "", "", "", " WHERE a <> b", " WHERE a.v < b.v", " WHERE all(n IN nodes(p) WHERE n.v > 1)",
 				" WHERE all(x IN relationships(p) WHERE x.w > 0)", " WHERE length(p) = 2")
 		result := " RETURN " + drawn(r, "count(p)", "b.v, count(p)", "a.v, sum(b.v)", "length(p), count(p)")
-		if m.same(match+result, match+" WITH *"+result); m.plans(match+result, "CountPaths") {
+		if m.same(match+result, match+" WITH * SKIP 0"+result); m.plans(match+result, "CountPaths") {
 			counted++
 		}
 	}
@@ -271,7 +271,7 @@ func TestCountedPathsWhereTypesImplyLabels(t *testing.T) {
 		for _, rel := range []string{"-[:X]->", "<-[:Y]-", "-[:X]-", "-[:Y]-", "-[:X|Y]->", "-->"} {
 			match := "MATCH (:N)" + rel + "(b)" + rel + "(:N) "
 			query := match + "RETURN b.v, count(*)"
-			if m.same(query, match+"WITH * RETURN b.v, count(*)"); !m.plans(query, "CountPaths") {
+			if m.same(query, match+"WITH * SKIP 0 RETURN b.v, count(*)"); !m.plans(query, "CountPaths") {
 				t.Errorf("%s was enumerated", query)
 			}
 		}
@@ -284,7 +284,7 @@ func TestConditionsOnTwoUniqueValuesAreCounted(t *testing.T) {
 		match := "MATCH " + randomTree(r, 2+r.IntN(2)) + " WHERE " + drawn(r, "n0.k < n2.k", "id(n0) <= id(n2)",
 			"n0.k + n0.v > n2.k AND n0.v <> n2.v", "toString(n0.k) < toString(n2.k)", "any(x IN [n0] WHERE x.k < n2.k)")
 		result := " RETURN " + drawn(r, "count(n1)", "n0.v, count(n2)", "sum(n0.k)")
-		if m.same(match+result, match+" WITH *"+result); m.plans(match+result, "CountPaths") && !m.plans(match+result, "Filter") {
+		if m.same(match+result, match+" WITH * SKIP 0"+result); m.plans(match+result, "CountPaths") && !m.plans(match+result, "Filter") {
 			sieved++
 		}
 	}
@@ -292,7 +292,7 @@ func TestConditionsOnTwoUniqueValuesAreCounted(t *testing.T) {
 		t.Errorf("only %d patterns were counted without rows", sieved)
 	}
 	const match, divides = "MATCH (a)-[:X]->()-[:Y]->(c) WHERE ", "3 / (a.k - c.k) > 0 RETURN count(*)"
-	m.same(match+"a <> c AND "+divides, match+"a.k - c.k IN [1, 2, 3] WITH * RETURN count(*)")
+	m.same(match+"a <> c AND "+divides, match+"a.k - c.k IN [1, 2, 3] WITH * SKIP 0 RETURN count(*)")
 	if _, err := m.Run(t.Context(), match+divides, nil); err == nil || !m.plans(match+"a <> c AND "+divides, "CountPaths") {
 		t.Errorf("a division by zero in a counted pattern: %v", err)
 	}
@@ -306,7 +306,7 @@ func TestCountsFollowChangesOfDegreesAndLoops(t *testing.T) {
 	} {
 		m.answer(change)
 		for _, match := range []string{"MATCH ()-->(b)-->() ", "MATCH ()-[:X]-(b)-[:X]->() ", "MATCH ()-[:Y]-(b)<--() "} {
-			m.same(match+"RETURN b.v, count(*)", match+"WITH * RETURN b.v, count(*)")
+			m.same(match+"RETURN b.v, count(*)", match+"WITH * SKIP 0 RETURN b.v, count(*)")
 		}
 	}
 }

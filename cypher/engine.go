@@ -45,6 +45,9 @@ type planKey struct {
 // Stepwise makes the engine carry out clause by clause from now on, for tests.
 func (e *Engine) Stepwise() { e.lib.Stepwise = true }
 
+// WithoutPasses leaves the named optional passes of the planner out from now on, for tests.
+func (e *Engine) WithoutPasses(names ...string) { e.lib.Without = names }
+
 // New makes an engine with the built-in functions and procedures, and more of
 // the latter by lower-case name.
 func New(more exec.Procedures) *Engine {

@@ -2,6 +2,7 @@ package exec
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"graticule/cypher/plan"
@@ -15,6 +16,7 @@ type access struct {
 	build   stepBuilder
 	many    source // the same in chunks; nil when it cannot
 	index   graph.IndexID
+	scans   bool // it looks at all nodes with the labels
 }
 
 // fewRows are not worth a chunk.
@@ -42,18 +44,17 @@ func (pl *planner) accessOf(n *patternNode, chosen plan.Access) access {
 		if s.key == keyElementID {
 			name = "NodeByElementIdSeek"
 		}
-		return access{name: name, details: n.title(), build: n.findID(s, s.key == keyElementID)}
+		return access{name: name, details: n.title(), build: n.findID(s)}
 	case plan.Find: // in chunks, the scan's own check and WHERE compare a column
-		scan.build = find()
-		for _, k := range chosen.Conditions {
-			if s := seeks[k]; s.known == knownLate && scan.many != nil && !pl.r.writes {
-				scan.many = n.rescanned(s, scan.many)
-				break
-			}
-		}
+		found := find()
+		scan.build = func(r *run, next push) push { return r.charging(n.must, found(r, next)) }
 	case plan.Table:
 		s := first()
-		return access{name: "ValueHashJoin", details: n.title() + "." + s.key, build: n.hashJoin(s, pl.accessOf(n, *chosen.Source).build)}
+		details := n.title()
+		if s.kind == seekEqual {
+			details += "." + s.key
+		}
+		return access{name: "ValueHashJoin", details: details, build: n.hashJoin(s, pl.accessOf(n, *chosen.Source).build)}
 	case plan.IndexSeek:
 		a := access{name: "NodeIndexSeek", details: indexDetails(n.title(), chosen.Index, "="), build: find()}
 		if chosen.Index.Constraint != "" {
@@ -76,7 +77,7 @@ func (pl *planner) accessOf(n *patternNode, chosen plan.Access) access {
 
 // scan looks at all nodes that have the labels of n.
 func (n *patternNode) scan() access {
-	a := access{name: "AllNodesScan", details: n.title(), build: n.scanAll(), many: n.scanChunks()}
+	a := access{name: "AllNodesScan", scans: true, details: n.title(), build: n.scanAll(), many: n.scanChunks()}
 	switch {
 	case len(n.must) == 1 || (len(n.must) == 0 && len(n.anyOf) == 1):
 		a.name, a.build = "NodeByLabelScan", n.scanLabels()
@@ -100,4 +101,38 @@ func (n *patternNode) title() string {
 		return name + ":" + strings.Join(n.anyOf, "|")
 	}
 	return name
+}
+
+// orScan makes a step that uses seeks give way to a scan, for a row on which a tentative one fails.
+func (b *builder) orScan(step op, seeks []seek, scan stepBuilder) op {
+	seeks = slices.DeleteFunc(seeks, func(s seek) bool { return !s.tentative || !b.ready(b.have, s.deps) })
+	if len(seeks) == 0 {
+		return step
+	}
+	choose := func(r *run, usual, scan push) push {
+		return func(f frame) error {
+			if slices.ContainsFunc(seeks, func(s seek) bool { return s.fails(r, f) }) {
+				return scan(f)
+			}
+			return usual(f)
+		}
+	}
+	out := step
+	out.build = func(r *run, next push) push { return choose(r, step.build(r, next), scan(r, next)) }
+	if step.many != nil {
+		out.many = func(r *run, next take) push { return choose(r, step.many(r, next), scan(r, r.asChunk(next))) }
+	}
+	return out
+}
+
+// fails tells whether a value of the seek cannot be computed for a row.
+func (s seek) fails(r *run, f frame) bool {
+	for _, value := range []eval{s.value, s.more} {
+		if value != nil {
+			if _, err := value(r, f); err != nil {
+				return true
+			}
+		}
+	}
+	return slices.ContainsFunc(s.either, func(branch seek) bool { return branch.fails(r, f) })
 }

@@ -79,8 +79,15 @@ func (b *builder) add(o *order) {
 	if b.whole {
 		hops, from, at = b.reachable(o, b.used)
 	}
+	var chain *reversal
+	first, end := 0, 0 // of the chain: its first step, and the action behind its last
 	for i, a := range o.actions {
+		if chain == nil && hops == nil {
+			chain, end = b.reversed(o.actions[i:])
+			first, end = len(b.ops), i+end
+		}
 		switch {
+		case a.rel != nil && b.have[a.rel.slot] && !a.rel.bound: // counted with its branch
 		case hops != nil && i == at:
 			b.ops = append(b.ops, op{name: "PruningVarExpand", details: b.chain(from, hops), rows: a.rows, build: reach(from.slot, hops), many: reachChunks(from.slot, hops)})
 			for _, h := range hops {
@@ -94,10 +101,16 @@ func (b *builder) add(o *order) {
 			b.intersect(a)
 		case a.node != nil:
 			b.find(a)
-		default:
-			if b.solve(o, i) {
-				return
+		case b.countBranch(o, i):
+		case b.solve(o, i):
+			return
+		}
+		if chain != nil && i+1 == end {
+			if b.ops[first].sift != nil { // it drops revisits, for either direction
+				first++
 			}
+			chain.replaces = len(b.ops) - first
+			b.ops[first].reversal, chain = chain, nil
 		}
 	}
 }
@@ -117,7 +130,12 @@ func (b *builder) find(a action) {
 		return
 	}
 	at := len(b.ops)
-	b.ops = append(b.ops, op{name: a.access.name, details: a.access.details, rows: a.rows, build: a.access.build, many: a.access.many})
+	step := op{name: a.access.name, details: a.access.details, rows: a.rows, build: a.access.build, many: a.access.many}
+	step = b.orScan(step, n.conditions(), n.scan().build)
+	if a.access.scans {
+		step = b.lookingUp(step, n)
+	}
+	b.ops = append(b.ops, step)
 	b.have[n.slot] = true
 	b.filtered(a, at)
 }
@@ -154,7 +172,7 @@ func (b *builder) solve(o *order, i int) bool {
 		return true
 	}
 	details := x.title()
-	if a.index != nil {
+	if a.index != nil && a.index.byID == nil {
 		details = indexDetails(x.title(), a.index.index, a.index.how)
 	}
 	earlier := x.sameClause(b.earlier)
@@ -162,7 +180,12 @@ func (b *builder) solve(o *order, i int) bool {
 	step, pruned := b.pruned(x, a)
 	if !pruned {
 		step = op{name: x.operator(a), details: details, rows: a.rows, build: b.expand(x, a, earlier, onPath), many: b.expandMany(x, a, earlier)}
-		step = b.avoidingDense(step, x, a, earlier)
+		step.through = x.through(a, earlier)
+		if step = b.avoidingDense(step, x, a, earlier); a.index != nil {
+			step = b.orScan(step, x.conditions(), x.eachRel(x.scans, earlier))
+		} else if !a.haveFrom && !a.haveTo && !x.bound {
+			step = b.lookingUpRels(step, x, earlier)
+		}
 	} else if at > 0 && b.startsForgotten(x, a, o.actions[i+1:]) {
 		b.ops[0] = covering(b.ops[0], x)
 	}
@@ -198,13 +221,13 @@ func (b *builder) check(n *patternNode, rows float64) {
 
 // intersect solves a node in which several relationships meet.
 func (b *builder) intersect(a action) {
-	x := &intersection{node: a.node, earlier: slices.Clone(b.earlier), apart: !b.p.repeatable}
+	x, earlier := &intersection{node: a.node, apart: !b.p.repeatable}, b.earlier
 	var details []string
 	for _, leg := range a.legs {
 		for _, s := range leg.conditions() {
 			b.reads(s.deps)
 		}
-		x.legs = append(x.legs, newLeg(leg, a.node))
+		x.legs = append(x.legs, newLeg(leg, a.node, earlier))
 		details = append(details, leg.title())
 		b.have[leg.slot] = true
 		if !b.p.repeatable {
@@ -269,6 +292,10 @@ func (pl *planner) expand(x *patternRel, a action, earlier []*patternRel, onPath
 		return x.shortestBetween(x.shortest == "allShortestPaths", onPath)
 	case x.selection != nil:
 		return x.expandSelection(earlier)
+	case into && x.within == nil && x.walks():
+		return x.fromSmallerEnd(func(haveFrom bool) stepBuilder { return x.expandVariable(haveFrom, true, pl.keepsList(x), earlier) })
+	case into && x.repeatsOne() && x.reversible(pl.own) && x.step().from == x.repeat.first:
+		return x.fromSmallerEnd(func(haveFrom bool) stepBuilder { return x.expandRepeat(haveFrom, true, earlier) })
 	case x.repeat != nil:
 		return x.expandRepeat(a.haveFrom, into, earlier)
 	case x.bound && !x.variable && !a.haveFrom && !a.haveTo:
@@ -301,10 +328,13 @@ func (pl *planner) expandMany(x *patternRel, a action, earlier []*patternRel) so
 
 // cursors gives where the relationship is looked for.
 func (a *action) cursors() relCursors {
-	if a.index != nil {
-		return a.index.found
+	switch {
+	case a.index == nil:
+		return a.rel.scans
+	case a.index.byID != nil:
+		return a.rel.byID(*a.index.byID)
 	}
-	return a.rel.scans
+	return a.index.found
 }
 
 func (x *patternRel) operator(a action) string {

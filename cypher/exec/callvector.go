@@ -5,12 +5,13 @@ import (
 
 	"graticule/cypher/ast"
 	"graticule/cypher/fn"
+	"graticule/cypher/internal/logical"
 	"graticule/graph"
 )
 
 // callVector compiles a call of a function whose arguments are known.
 func (c *compiler) callVector(e *ast.Call) vector {
-	name := lowerName(e)
+	name := logical.FunctionName(e)
 	f := c.function(name)
 	switch {
 	case f == nil, fn.Aggregates[name], len(e.Args) == 0, len(e.Args) < f.Min, f.Max >= 0 && len(e.Args) > f.Max:

@@ -112,6 +112,21 @@ func (r *run) byRow(next push) take {
 	return func(c *chunk) error { return c.each(next) }
 }
 
+// asChunk hands each row on as a chunk of its own.
+func (r *run) asChunk(next take) push {
+	var spare *chunk
+	return func(f frame) error {
+		c := spare
+		if spare = nil; c == nil { // a nested use takes its own
+			c = &chunk{}
+		}
+		*c = chunk{f: f, n: 1}
+		err := next(c)
+		spare = c
+		return err
+	}
+}
+
 // each hands the rows on one at a time.
 func (c *chunk) each(next push) error {
 	for i := range c.n {
@@ -135,11 +150,13 @@ func (r *run) sieved(s sieve, next take) take {
 
 // idBuffers is the memory of one step that makes chunks.
 type idBuffers struct {
-	chunk chunk
-	nodes []graph.NodeID
-	rels  []graph.RelID
-	ends  []graph.RelEnds
-	lanes [3]lane
+	chunk  chunk
+	nodes  []graph.NodeID
+	rels   []graph.RelID
+	ends   []graph.RelEnds
+	others []graph.NodeID
+	lanes  [3]lane
+	more   any // buffers of an expansion of many nodes
 }
 
 // Chunks and the columns computed from them are of bounded size and needed for

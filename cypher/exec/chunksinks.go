@@ -1,6 +1,8 @@
 package exec
 
 import (
+	"slices"
+
 	"graticule/cypher/fn"
 	"graticule/graph"
 )
@@ -126,6 +128,9 @@ const smallKeys = 1 << 12
 
 // pushChunk groups the rows of a chunk.
 func (s *groupSink) pushChunk(c *chunk) error {
+	if s.r.weight > 1 && slices.ContainsFunc(s.p.aggs, func(a *aggregate) bool { return !a.star }) {
+		return c.each(s.push)
+	}
 	if err := s.groupsOf(c); err == errByRow {
 		return c.each(s.push)
 	} else if err != nil {

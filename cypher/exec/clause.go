@@ -1,10 +1,10 @@
 package exec
 
 import (
-	"slices"
 	"strings"
 
 	"graticule/cypher/ast"
+	"graticule/cypher/internal/logical"
 	"graticule/graph"
 	"graticule/status"
 )
@@ -87,7 +87,7 @@ func (ch *chain) buildFrom(i int, r *run, last sink, enough *errEnough) sink {
 		r.waiting = &renewed{eagerSink: eagerSink{rows: rowBuffer{r: r}, enough: enough}, rest: rest, last: last, tail: st.tail}
 		return r.waiting
 	}
-	return st.build(r, r.watched(st, ch.buildFrom(i+1, r, last, enough)), enough)
+	return r.entered(st, st.build(r, r.watched(st, ch.buildFrom(i+1, r, last, enough)), enough))
 }
 
 // operator is one stage with what a plan says of it.
@@ -99,7 +99,7 @@ type operator struct {
 	proj    *projection
 	sub     *queryPlan // of a subquery
 	remote  *remote    // of a fragment
-	renews  bool       // what follows sees another graph; build is nil
+	renews  bool       // what follows sees another graph; build is not used
 	tail    bool       // with renews: what follows can be retried
 }
 
@@ -111,226 +111,163 @@ func (c *compiler) add(ch *chain, name string, cl ast.Node, st stage) *operator 
 }
 
 // project appends the stage of a projection.
-func (c *compiler) project(ch *chain, p *projection, cl ast.Node, lazy bool) {
+func (c *compiler) project(ch *chain, p *projection, op *logical.Project) {
+	lazy := !op.Drains
 	if p.limit != nil && lazy {
 		ch.limits = append(ch.limits, p.limit)
 	}
 	stateful := ch.stateful || p.groups || p.distinct || len(p.order) > 0 || p.skip != nil || p.limit != nil
-	st := c.add(ch, "", cl, func(r *run, next sink, enough *errEnough) sink { return p.stages(r, next, enough, lazy) })
-	st.proj, ch.stateful = p, stateful
+	st := c.add(ch, "", op, func(r *run, next sink, enough *errEnough) sink { return p.stages(r, next, enough, lazy) })
+	if st.proj, ch.stateful = p, stateful; op.Returns {
+		ch.columns, ch.slots, ch.returns = p.names[:p.visible], p.slots[:p.visible], true
+	}
 }
 
-// clauses compiles the clauses of one single query.
-func (c *compiler) clauses(q *ast.SingleQuery) *chain {
-	q = c.joinMatches(q)
+// pipeline compiles the operators of a pipeline, one stage for each.
+func (c *compiler) pipeline(p *logical.Pipeline) *chain {
+	c.checkReturnIsLast(p.Syntax.Clauses)
 	ch := &chain{}
-	wrote := false
-	var found matched
-	lazy := !c.writes
-	seen := reading{functions: c.functions}
-	found.functions = c.functions
-	var changed writing
-	keep := func(cl ast.Clause) {
-		c.add(ch, "Eager", cl, eager)
-		seen.forget()
-		changed = writing{}
-		found.reset()
-	}
-	var pending *pattern // of the MATCH just before
+	var patterns []*pattern
 	var ordered orderedFrom
-	fed, asSet := c.fed, c.asSet
-	c.fed, c.asSet = false, false
-	all := !fed // every row comes this far
-	compiled := make([]compiledClause, len(q.Clauses))
-	var merged []*ast.Merge // that may still have rows to come
-	for i, cl := range q.Clauses {
-		last, optional := pending, false
-		if c.stepwise {
-			last = nil // rows that wait are kept whole
+	single, everyRow := !p.Fed, !p.Fed // at most one row comes this far; each row that entered does
+	var scopes []logical.Scope
+	if c.writes { // which it is not within a subquery expression: that belongs to the operator around it
+		scopes = c.plan.Scopes(p)
+		defer func(outer bool) { c.constant = outer }(c.constant)
+	}
+	for i, op := range p.Operators {
+		if c.writes {
+			c.constant = !c.written.Changes(c.plan.EffectsOf(op, scopes[i], scopes[i+1]).Reads)
 		}
-		if last != nil {
-			optional = q.Clauses[i-1].(*ast.Match).Optional
-		}
-		pending = nil
-		if ch.returns {
-			c.failBecause(q.Clauses[max(i-1, 0)], "InvalidClauseComposition", status.Because("42I38", "'RETURN ...' can only be used at the end of a query or subquery."), "RETURN can only be used at the end of the query.")
-		}
-		call, _ := cl.(*ast.CallProcedure)
-		if call != nil && c.procs[strings.ToLower(call.Name.Value)].writes() && (found.some || wrote) {
-			keep(cl)
-		}
-		switch cl := cl.(type) {
-		case *ast.Match, *ast.CallProcedure, *ast.CallSubquery:
-			if wrote {
-				keep(cl)
-				wrote = false
+		started := c.cutting.started()
+		switch op := op.(type) {
+		case *logical.Match:
+			found := c.match(ch, op)
+			if ordered.pass(op, found); single && !op.Optional && op.Search == nil && !c.stepwise {
+				ordered = orderedFrom{first: found}
 			}
-			if sub, ok := cl.(*ast.CallSubquery); ok && c.isUpdating(sub.Query) {
-				if found.some && sub.Transactions == nil {
-					keep(cl)
-				}
-				wrote, lazy = true, false
+			patterns = append(patterns, found)
+		case *logical.Project:
+			out := c.projection(&op.Projection, op, !op.Returns)
+			if m, ok := p.Operators[max(0, i-1)].(*logical.Match); ok {
+				c.inform(patterns[len(patterns)-1], m.Optional, &op.Projection, out)
 			}
-			if m, ok := cl.(*ast.Match); ok {
-				found.match(m, i == 0)
-			} else {
-				found.some, found.anything = true, true
-			}
-			if call != nil && c.procs[strings.ToLower(call.Name.Value)].writes() {
-				wrote, lazy = true, false
-			}
-		case *ast.Create, *ast.Merge, *ast.Set, *ast.Remove, *ast.Delete, *ast.Foreach:
-			if found.meets(c, cl) {
-				keep(cl)
-			}
-			merges := mergesOf(cl)
-			_, deletes := cl.(*ast.Delete)
-			if (merges != nil || deletes) && wrote || slices.ContainsFunc(merged, func(m *ast.Merge) bool { return mergeReads(m, cl) }) {
-				keep(cl) // it reads what was written before it, or writes or deletes what is still read or written
-				merged = nil
-			}
-			merged = append(merged, merges...)
-			c.writes, wrote, lazy = true, true, false
-		case *ast.With:
-			if c.settles(q.Clauses[:i], &cl.Projection) {
-				keep(cl)
-			}
-		case *ast.Return:
-			if c.settles(q.Clauses[:i], &cl.Projection) {
-				keep(cl)
-			}
-		}
-		if seen.changedBy(c, cl) || changed.readBy(c, cl, seen.values) || c.stepwise && i > 0 {
-			keep(cl)
-		}
-		seen.clause(cl)
-		found.clause(cl)
-		if keepsRows(cl) {
-			changed = writing{}
-		}
-		changed.clause(c, cl)
-		volatile, started := c.volatile, c.cutting.started()
-		switch cl := cl.(type) {
-		case *ast.Match:
-			if cl.Search != nil {
-				c.add(ch, "NodeIndexSeek", cl, c.search(cl.Search))
-			}
-			p, st := c.match(cl)
-			p.whole = takesAll(q.Clauses[i+1:])
-			name := ""
-			if cl.Optional {
-				name = "Optional"
-			}
-			c.add(ch, name, cl, st).pattern = p
-			pending, compiled[i] = p, compiledClause{pattern: p, slots: c.scope.slots, volatile: c.volatile > volatile}
-			if ordered.clause(c, cl, p); i == 0 && !cl.Optional && cl.Search == nil && !c.stepwise && !fed {
-				ordered = orderedFrom{first: p}
-			}
-			continue
-		case *ast.With:
-			p := c.projection(&cl.Projection, cl, true)
-			c.inform(last, optional, &cl.Projection, p)
-			ordered.projection(c, p)
-			c.project(ch, p, cl, lazy)
-		case *ast.Return:
-			p := c.projection(&cl.Projection, cl, false)
-			c.inform(last, optional, &cl.Projection, p)
-			ordered.projection(c, p)
-			c.project(ch, p, cl, lazy)
-			ch.columns, ch.slots, ch.returns = p.names[:p.visible], p.slots[:p.visible], true
-		case *ast.Unwind:
-			c.add(ch, "Unwind", cl, c.unwind(cl))
-		case *ast.Create:
-			c.add(ch, "Create", cl, c.create(cl))
-		case *ast.Merge:
-			c.add(ch, "Merge", cl, c.merge(cl))
-		case *ast.Set:
-			c.add(ch, "SetProperty", cl, rowwise(c.setItems(cl.Items)))
-		case *ast.Remove:
-			c.add(ch, "SetProperty", cl, rowwise(c.remove(cl)))
-		case *ast.Delete:
-			c.add(ch, "Delete", cl, rowwise(c.delete(cl)))
-		case *ast.Foreach:
-			c.add(ch, "Foreach", cl, rowwise(c.foreach(cl)))
-		case *ast.CallSubquery:
-			sub, st := c.callSubquery(cl)
-			c.add(ch, "Apply", cl, st).sub = sub
-			if t := cl.Transactions; t != nil && c.seesGraph(q.Clauses[i+1:], reported(t)...) {
-				op := c.add(ch, "Eager", cl, nil)
-				op.renews, op.tail = true, c.isTail(q.Clauses[i+1:])
-				wrote = false
-			}
-		case *ast.CallProcedure:
-			s, sub := c.callProcedure(cl, q.Alone())
-			c.add(ch, "ProcedureCall", cl, s)
-			if q == c.outermost && c.procs[strings.ToLower(cl.Name.Value)].Batches && c.seesGraph(q.Clauses[i+1:], yielded(cl)...) {
-				op := c.add(ch, "Eager", cl, nil)
-				op.renews, op.tail = true, c.isTail(q.Clauses[i+1:])
-				wrote = false
-			}
-			if sub != nil && i == len(q.Clauses)-1 {
-				ch.columns, ch.slots, ch.returns = sub.columns, sub.slots, true
-			}
-		case *ast.OrderByClause:
-			p := c.projection(&ast.Projection{Star: true, OrderBy: cl.OrderBy, Skip: cl.Skip, Limit: cl.Limit}, cl, true)
-			ordered.projection(c, p)
-			c.project(ch, p, cl, lazy)
-		case *ast.Let:
-			p := c.projection(&ast.Projection{Star: true, Items: cl.Items}, cl, true)
-			c.project(ch, p, cl, true)
-		case *ast.Filter:
-			test := c.boolean(cl.Where)
-			many := c.vector(cl.Where, test)
-			c.add(ch, "Filter", cl, func(r *run, next sink, _ *errEnough) sink {
-				return &filterSink{r: r, test: test, vector: many, next: next}
-			})
-		case *ast.Finish:
-			c.add(ch, "EmptyResult", cl, func(_ *run, next sink, _ *errEnough) sink { return dropSink{next} })
-		case *ast.LoadCSV:
-			c.add(ch, "LoadCSV", cl, c.loadCSV(cl))
-		case *ast.Use:
+			ordered.projection(c, out)
+			c.project(ch, out, op)
 		default:
-			c.fail(cl, "UnexpectedSyntax", "This clause is not supported yet")
+			c.operator(ch, op, p)
+			ordered.pass(op, nil)
 		}
-		if !all {
+		if !everyRow {
 			c.cutting.guard(started)
 		}
-		all = all && keepsEveryRow(cl)
-		ordered.clause(c, cl, nil)
-		if compiled[i].volatile = c.volatile > volatile; c.onlyReads(cl) {
-			compiled[i].projection = ch.stages[len(ch.stages)-1].proj
+		_, filters := op.(*logical.Filter)
+		single, everyRow = single && filters, everyRow && logical.KeepsRows(op)
+	}
+	for _, found := range patterns {
+		if !found.repeatable && !c.stepwise {
+			found.simplify()
 		}
 	}
-	c.demands(q.Clauses, compiled, asSet)
-	if !ch.returns && len(q.Clauses) > 0 {
-		switch last := q.Clauses[len(q.Clauses)-1].(type) {
-		case *ast.Match, *ast.With, *ast.Unwind, *ast.Let, *ast.Filter, *ast.OrderByClause, *ast.LoadCSV:
-			c.failBecause(last, "InvalidClauseComposition", status.Because("42N71", "A query must conclude with a RETURN clause, a FINISH clause, an update clause, a unit subquery call, or a procedure call without a YIELD clause."), "Query cannot conclude with %s (must be a RETURN clause, a FINISH clause, an update clause, a unit subquery call, or a procedure call with no YIELD).", concluding(last, c.source, c.version))
-		}
+	if !ch.returns {
+		c.checkConclusion(p.Syntax.Clauses)
 	}
 	return ch
 }
 
-// takesAll tells whether the clauses after a MATCH take all its rows: none of
-// them, before one that sorts, has a LIMIT.
-func takesAll(after []ast.Clause) bool {
-	for _, cl := range after {
-		var p *ast.Projection
-		switch cl := cl.(type) {
-		case *ast.With:
-			p = &cl.Projection
-		case *ast.Return:
-			p = &cl.Projection
-		case *ast.OrderByClause:
-			return cl.Limit == nil || len(cl.OrderBy) > 0
-		default:
-			continue
+// operator appends the stage of an operator that needs nothing of its neighbours.
+func (c *compiler) operator(ch *chain, op logical.Operator, p *logical.Pipeline) {
+	switch op := op.(type) {
+	case *logical.Filter:
+		c.filter(ch, op)
+	case *logical.Unwind:
+		c.add(ch, "Unwind", op, c.unwind(op.Unwind))
+	case *logical.LoadCSV:
+		c.add(ch, "LoadCSV", op, c.loadCSV(op.LoadCSV))
+	case *logical.Update:
+		c.update(ch, op.Clause)
+	case *logical.Foreach:
+		c.add(ch, "Foreach", op, rowwise(c.foreach(op)))
+	case *logical.Apply:
+		sub, st := c.callSubquery(op)
+		c.add(ch, "Apply", op, st).sub = sub
+	case *logical.Block:
+		c.block(ch, op, p.Fed)
+	case *logical.Conditional:
+		c.conditional(ch, op)
+	case *logical.Call:
+		st, alone := c.callProcedure(op.CallProcedure, p.Syntax.Alone())
+		if c.add(ch, "ProcedureCall", op, st); alone != nil {
+			ch.columns, ch.slots, ch.returns = alone.columns, alone.slots, true
 		}
-		if p.Limit != nil || len(p.OrderBy) > 0 {
-			return len(p.OrderBy) > 0
+	case *logical.Eager:
+		st := c.add(ch, "Eager", op, eager)
+		st.renews, st.tail = op.Renews, op.Retries
+	case *logical.Finish:
+		c.add(ch, "EmptyResult", op, func(_ *run, next sink, _ *errEnough) sink { return dropSink{next} })
+	}
+}
+
+func (c *compiler) update(ch *chain, cl ast.Clause) {
+	switch cl := cl.(type) {
+	case *ast.Create:
+		c.add(ch, "Create", cl, c.create(cl))
+	case *ast.Merge:
+		c.add(ch, "Merge", cl, c.merge(cl))
+	case *ast.Set:
+		c.add(ch, "SetProperty", cl, rowwise(c.setItems(cl.Items)))
+	case *ast.Remove:
+		c.add(ch, "SetProperty", cl, rowwise(c.remove(cl)))
+	case *ast.Delete:
+		c.add(ch, "Delete", cl, rowwise(c.delete(cl)))
+	}
+}
+
+// filter appends a stage for the tentative conditions of a filter, and one for the others.
+func (c *compiler) filter(ch *chain, op *logical.Filter) {
+	var strict []logical.Condition
+	add := func(condition logical.Condition, text string) {
+		test, stateful := c.conjunctTest(condition), ch.stateful
+		many := c.vector(condition.Expr, test)
+		c.add(ch, "Filter", op, func(r *run, next sink, _ *errEnough) sink {
+			return &filterSink{r: r, test: test, vector: many, next: next}
+		}).details = text
+		ch.stateful = stateful
+	}
+	var texts []string
+	for _, condition := range op.Where {
+		if text := condition.Expr.At().Text(c.source); condition.Tentative {
+			add(condition, text)
+		} else {
+			strict, texts = append(strict, condition), append(texts, text)
 		}
 	}
-	return true
+	if strict != nil {
+		add(logical.Condition{Expr: logical.Conjunction(strict)}, strings.Join(texts, " AND "))
+	}
+}
+
+func (c *compiler) checkReturnIsLast(clauses []ast.Clause) {
+	for i, cl := range clauses {
+		if _, returns := cl.(*ast.Return); returns && i < len(clauses)-1 {
+			cause := status.Because("42I38", "'RETURN ...' can only be used at the end of a query or subquery.")
+			c.failBecause(cl, "InvalidClauseComposition", cause, "RETURN can only be used at the end of the query.")
+		}
+	}
+}
+
+// checkConclusion checks the last clause of a query that returns nothing.
+func (c *compiler) checkConclusion(clauses []ast.Clause) {
+	if len(clauses) == 0 {
+		return
+	}
+	const allowed = "a RETURN clause, a FINISH clause, an update clause, a unit subquery call, or a procedure call"
+	switch last := clauses[len(clauses)-1].(type) {
+	case *ast.Match, *ast.With, *ast.Unwind, *ast.Let, *ast.Filter, *ast.OrderByClause, *ast.LoadCSV:
+		cause := status.Because("42N71", "A query must conclude with %s without a YIELD clause.", allowed)
+		c.failBecause(last, "InvalidClauseComposition", cause, "Query cannot conclude with %s (must be %s with no YIELD).",
+			concluding(last, c.source, c.version), allowed)
+	}
 }
 
 // concluding gives the word for a clause that cannot end a query.
@@ -341,11 +278,17 @@ func concluding(cl ast.Node, source string, version int) string {
 	return strings.Fields(cl.At().Text(source))[0]
 }
 
-func (c *compiler) match(m *ast.Match) (*pattern, stage) {
+// match appends the stages of a Match.
+func (c *compiler) match(ch *chain, m *logical.Match) *pattern {
+	if m.Search != nil {
+		c.add(ch, "NodeIndexSeek", m, c.search(m.Search))
+	}
 	c.reads = true
 	before := c.scope.clone()
 	c.repeatable = m.Repeatable
-	p := c.pattern(m.Pattern.Parts, m.Where)
+	p := c.pattern(m.Parts, m.Where)
+	p.require(m.Demand, c.scope.slots)
+	p.stable = p.stable || c.writes // Eager keeps conflicting writes apart, and each run of the pipeline has new steps
 	c.hints(p, m.Hints)
 	c.repeatable = false
 	c.noteLabels(p)
@@ -355,14 +298,18 @@ func (c *compiler) match(m *ast.Match) (*pattern, stage) {
 			fresh = append(fresh, slot)
 		}
 	}
-	optional := m.Optional
-	return p, func(r *run, next sink, enough *errEnough) sink {
+	optional, name := m.Optional, ""
+	if optional {
+		name = "Optional"
+	}
+	c.add(ch, name, m, func(r *run, next sink, enough *errEnough) sink {
 		s := &matchSink{r: r, p: p, next: next, enough: enough, optional: optional, fresh: fresh}
 		if len(p.lists) == 0 {
 			s.link()
 		}
 		return s
-	}
+	}).pattern = p
+	return p
 }
 
 // noteLabels keeps the labels of the pattern's nodes, for the estimates of later patterns.

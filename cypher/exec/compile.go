@@ -9,6 +9,8 @@ import (
 	"graticule/cypher/ast"
 	"graticule/cypher/fn"
 	"graticule/cypher/fragment"
+	"graticule/cypher/internal/logical"
+	"graticule/cypher/internal/rewrite"
 	"graticule/graph"
 	"graticule/status"
 )
@@ -45,6 +47,16 @@ type Library struct {
 	// Stepwise has each clause wait for all rows of the one before, as the language
 	// defines it. It is slow, and for tests: the answers must be the same.
 	Stepwise bool
+	// Without names optional passes of the planner that are left out, for tests.
+	Without []string
+}
+
+// build returns the logical plan of a query, which may be nil.
+func (lib Library) build(q *ast.Query, source string) *logical.Statement {
+	return logical.Build(q, source, logical.Library{Functions: lib.Functions, Procedure: func(name string) logical.Procedure {
+		p := lib.Procedures[name]
+		return logical.Procedure{Writes: p.writes(), Commits: p != nil && p.Batches}
+	}})
 }
 
 // Compile compiles the query of a statement. Errors are *status.Error.
@@ -61,15 +73,16 @@ func CompileOuter(s *ast.Statement, cut *fragment.Statement, lib Library) (p *Pl
 			p, err = nil, f.err
 		}
 	}()
-	c := &compiler{source: s.Source, version: s.Version, functions: lib.Functions, procs: lib.Procedures, prepare: lib.Prepare, stepwise: lib.Stepwise, scope: newScope(), params: map[string]bool{}}
+	options := rewrite.Options{Without: lib.Without, Stepwise: lib.Stepwise, Composite: cut != nil}
+	plan := rewrite.Run(lib.build(s.Query, s.Source), options)
+	c := newCompiler(plan, s.Version, lib)
 	if cut != nil {
 		c.cutting = &cutting{Statement: cut, callers: map[*ast.SingleQuery]*scope{}}
 	}
-	c.writes = c.isUpdating(s.Query)
-	if s.Query != nil && len(s.Query.Parts) == 1 {
-		c.outermost = s.Query.Parts[0]
+	if c.writes = plan.Root.Writes(); c.writes {
+		c.written = plan.QueryEffects(plan.Root).Writes
 	}
-	q := c.query(s.Query)
+	q := c.query(plan.Root, false)
 	p = &Plan{version: s.Version, Batches: c.batches || c.alone, Alone: c.alone, serial: c.serial || c.writes || c.alone, query: q, width: c.width + 1, Columns: q.columns, Reads: c.reads, Writes: c.writes, Manages: c.manages, prepare: c.prepare}
 	p.Calls, p.independent = c.calls, c.independent()
 	for name := range c.params {
@@ -78,38 +91,6 @@ func CompileOuter(s *ast.Statement, cut *fragment.Statement, lib Library) (p *Pl
 	slices.Sort(p.Params)
 	p.userFunctions = c.userFunctions
 	return p, nil
-}
-
-// isUpdating tells whether a query holds an updating clause, or calls a procedure that writes, anywhere.
-func (c *compiler) isUpdating(q *ast.Query) bool {
-	if q == nil {
-		return false
-	}
-	for _, part := range q.Parts {
-		if c.isUpdating(part.Braced) {
-			return true
-		}
-		for _, b := range part.Conditional {
-			if c.isUpdating(&ast.Query{Parts: []*ast.SingleQuery{b.Query}}) {
-				return true
-			}
-		}
-		for _, cl := range part.Clauses {
-			switch cl := cl.(type) {
-			case *ast.Create, *ast.Merge, *ast.Set, *ast.Remove, *ast.Delete, *ast.Foreach:
-				return true
-			case *ast.CallProcedure:
-				if c.procs[strings.ToLower(cl.Name.Value)].writes() {
-					return true
-				}
-			case *ast.CallSubquery:
-				if c.isUpdating(cl.Query) {
-					return true
-				}
-			}
-		}
-	}
-	return c.isUpdating(q.Next)
 }
 
 // Result streams the rows of one run. It belongs to one goroutine; Close must

@@ -1,24 +1,27 @@
 package exec
 
 import (
+	"maps"
 	"slices"
 
-	"graticule/cypher/ast"
+	"graticule/cypher/internal/logical"
 	"graticule/graph"
 )
 
-// query compiles a query in the current scope; its columns come out in slots.
-func (c *compiler) query(q *ast.Query) *queryPlan {
+// query compiles a query in the current scope; its columns come out in slots. With importing, each branch sees only the
+// variables that it imports.
+func (c *compiler) query(q *logical.Query, importing bool) *queryPlan {
 	plan := &queryPlan{distinct: q.Distinct}
-	outer, fed, batchClauses := c.scope, c.fed, c.batchClauses
-	asSet := q.Next == nil && (c.asSet || len(q.Distinct) > 0 && q.Distinct[0])
-	for i, part := range q.Parts {
-		c.scope, c.fed, c.asSet = outer.clone(), fed, asSet && part.Braced == nil && part.Conditional == nil
-		ch := c.part(part)
+	outer, batchClauses := c.scope, c.batchClauses
+	for i, branch := range q.Branches {
+		if c.scope = outer.clone(); importing {
+			maps.DeleteFunc(c.scope.slots, func(name string, _ int) bool { return !branch.Scope.Has(name) })
+		}
+		ch := c.branch(branch)
 		if i > 0 {
 			first := plan.chains[0]
 			if len(first.columns) != len(ch.columns) || !sameNames(first.columns, ch.columns) {
-				c.fail(part, "DifferentColumnsInUnion", "All sub queries in an UNION must have the same return column names")
+				c.fail(branch.Syntax, "DifferentColumnsInUnion", "All sub queries in an UNION must have the same return column names")
 			}
 		}
 		plan.chains = append(plan.chains, ch)
@@ -44,61 +47,52 @@ func (c *compiler) query(q *ast.Query) *queryPlan {
 			c.scope.slots[name] = plan.slots[i]
 		}
 		c.scope.keep(outer)
-		plan.updating = c.isUpdating(&ast.Query{Parts: q.Parts})
-		plan.batches, plan.nextUpdates = c.batchClauses > batchClauses, c.isUpdating(q.Next)
-		c.fed = true
-		plan.next = c.query(q.Next)
+		plan.updating = slices.ContainsFunc(q.Branches, (*logical.Pipeline).Writes)
+		plan.batches, plan.nextUpdates = c.batchClauses > batchClauses, q.Next.Writes()
+		plan.next = c.query(q.Next, false)
 		plan.columns, plan.returns = plan.next.columns, plan.next.returns
 		plan.result = plan.next.resultSlots()
 	}
-	c.scope, c.fed = outer, false
+	c.scope = outer
 	return plan
 }
 
-// single compiles one part of a UNION: clauses, a query in braces, or WHEN branches.
-func (c *compiler) single(part *ast.SingleQuery) *chain {
-	switch {
-	case part.Braced != nil:
-		fed := c.fed
-		sub := c.query(part.Braced)
-		ch := &chain{columns: sub.columns, slots: sub.resultSlots(), returns: sub.returns}
-		c.add(ch, "Apply", part, func(r *run, next sink, _ *errEnough) sink {
-			if fed { // behind NEXT it gets the whole table
-				return &querySink{heldRows{rowBuffer{r: r}}, sub, next}
-			}
-			return &flatSink{r: r, next: next, f: func(r *run, f frame, _ func() error) error { return sub.run(r, f, next.push) }}
-		}).sub = sub
-		return ch
-	case part.Conditional != nil:
-		return c.conditional(part)
-	}
-	return c.clauses(part)
+// block compiles a query in braces. Behind NEXT it gets the whole table.
+func (c *compiler) block(ch *chain, op *logical.Block, fed bool) {
+	sub := c.query(op.Body, false)
+	ch.columns, ch.slots, ch.returns = sub.columns, sub.resultSlots(), sub.returns
+	c.add(ch, "Apply", op, func(r *run, next sink, _ *errEnough) sink {
+		if fed {
+			return &querySink{heldRows{rowBuffer{r: r}}, sub, next}
+		}
+		return &flatSink{r: r, next: next, f: func(r *run, f frame, _ func() error) error { return sub.run(r, f, next.push) }}
+	}).sub = sub
 }
 
 // conditional compiles WHEN p THEN … ELSE …: of each row the first branch whose predicate holds.
-func (c *compiler) conditional(part *ast.SingleQuery) *chain {
+func (c *compiler) conditional(ch *chain, op *logical.Conditional) {
 	type branch struct {
 		test eval // nil for ELSE
 		plan *queryPlan
 		from []int // slots of its columns, in the order of the first branch
 	}
-	ch := &chain{conditional: true}
+	ch.conditional = true
 	var branches []branch
 	scope := c.scope
-	for i, b := range part.Conditional {
+	for i, b := range op.Cases {
 		c.scope = scope.clone()
 		x := branch{}
-		if b.Predicate != nil {
-			x.test = c.boolean(b.Predicate)
+		if b.When != nil {
+			x.test = c.boolean(b.When)
 		}
-		x.plan = c.query(&ast.Query{Span: b.Span, Parts: []*ast.SingleQuery{b.Query}})
+		x.plan = c.query(b.Body, false)
 		if i == 0 {
 			ch.columns, ch.returns = x.plan.columns, x.plan.returns
 			for range ch.columns {
 				ch.slots = append(ch.slots, c.slot())
 			}
 		} else if !slices.Equal(slices.Sorted(slices.Values(ch.columns)), slices.Sorted(slices.Values(x.plan.columns))) {
-			c.fail(part, "DifferentColumnsInUnion", "All branches of a conditional query must have the same return column names")
+			c.fail(op, "DifferentColumnsInUnion", "All branches of a conditional query must have the same return column names")
 		}
 		slots := x.plan.resultSlots()
 		for _, name := range ch.columns {
@@ -107,7 +101,7 @@ func (c *compiler) conditional(part *ast.SingleQuery) *chain {
 		branches = append(branches, x)
 	}
 	c.scope = scope
-	c.add(ch, "ConditionalApply", part, func(r *run, next sink, _ *errEnough) sink {
+	c.add(ch, "ConditionalApply", op, func(r *run, next sink, _ *errEnough) sink {
 		return &flatSink{r: r, next: next, f: func(r *run, f frame, _ func() error) error {
 			for _, b := range branches {
 				if b.test != nil {
@@ -138,7 +132,6 @@ func (c *compiler) conditional(part *ast.SingleQuery) *chain {
 			return next.push(f) // a unit subquery, also when no branch was taken
 		}}
 	})
-	return ch
 }
 
 func sameNames(a, b []string) bool {
@@ -153,7 +146,7 @@ func sameNames(a, b []string) bool {
 // queryPlan is a compiled query.
 type queryPlan struct {
 	chains   []*chain
-	distinct []bool
+	distinct bool
 	columns  []string
 	slots    []int   // of the columns of chains; of several, none of theirs
 	from     [][]int // of several, where each chain has the columns
@@ -241,7 +234,7 @@ func (q *queryPlan) feedNext(r *run, feed func(push func(frame) error) error, pu
 // pushes for each part.
 func (q *queryPlan) union(r *run, feed func(push func(frame) error) error, emit func(f frame) error) error {
 	var seen *dedup
-	if len(q.distinct) > 0 && q.distinct[0] {
+	if q.distinct {
 		seen = &dedup{r: r}
 	}
 	var key []byte

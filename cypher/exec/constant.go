@@ -18,7 +18,7 @@ func Constant(e ast.Expr, source string, lib Library, params *graph.Map) (v grap
 			v, err = graph.Null, f.err
 		}
 	}()
-	c := &compiler{source: source, functions: lib.Functions, procs: lib.Procedures, scope: newScope(), params: map[string]bool{}}
+	c := newCompiler(lib.build(nil, source), 0, lib)
 	c.withoutGraph(e)
 	x := c.expr(e)
 	r := newRun(context.Background(), &Environment{Params: params})

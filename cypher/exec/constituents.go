@@ -122,10 +122,7 @@ func CompileUse(stmt *ast.Statement, ref fragment.Reference, lib Library) (s *Gr
 			s, err = nil, f.err
 		}
 	}()
-	c := &compiler{
-		source: stmt.Source, version: stmt.Version, functions: lib.Functions, procs: lib.Procedures, scope: newScope(),
-		params: map[string]bool{},
-	}
+	c := newCompiler(lib.build(nil, stmt.Source), stmt.Version, lib)
 	s = c.graphSelector(ref)
 	s.version, s.width = stmt.Version, c.width+1
 	for name := range c.params {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"graticule/cypher/ast"
+	"graticule/cypher/internal/logical"
 	"graticule/graph"
 )
 
@@ -40,8 +41,7 @@ func readsOf(e ast.Expr, slots map[string]int, skip map[*ast.Call]bool) (reads [
 		case *ast.Binary, *ast.Unary, *ast.Comparison, *ast.Map, *ast.List, *ast.IsNull, *ast.Case:
 			ast.Children(e, visit)
 		default:
-			names := map[string]bool{}
-			freeVariables(e, names)
+			names := logical.Mentions(e)
 			for name := range names {
 				add(name, "")
 			}

@@ -399,6 +399,7 @@ func (e *edgeReader) each(f frame, nodes []graph.NodeID, use func(first int, a *
 		if err := e.r.graph.Expand(&e.request, &e.batch); err != nil {
 			return err
 		}
+		e.r.charge(len(e.batch.Rel))
 		if err := e.sift(f, nodes[first:], e.NoLoop); err != nil {
 			return err
 		}

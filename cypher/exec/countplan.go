@@ -24,11 +24,6 @@ const (
 	countRowCost   = 4 // weighted rows go one at a time, enumerated ones in chunks
 )
 
-// weighable tells whether an aggregate can take a row that stands for many.
-func (a *aggregate) weighable() bool {
-	return a.distinct || slices.Contains([]string{"count", "sum", "avg", "min", "max"}, a.name)
-}
-
 // differs tells whether e says that two variables are not equal.
 func differs(e ast.Expr) bool {
 	x, ok := e.(*ast.Comparison)
@@ -57,7 +52,7 @@ type countPlan struct {
 func (pl *planner) countable() (shape pathcount.Pattern, c countPlan, ok bool) {
 	p := pl.p
 	if !p.weighable || p.repeatable || p.dynamic || pl.r.writes || len(p.hints) > 0 ||
-		len(p.rels) == 0 || len(p.rels) > pathcount.RelsMax || p.mayRepeat() {
+		len(p.rels) == 0 || len(p.rels) > pathcount.RelsMax {
 		return shape, c, false
 	}
 	varies := func(e propEquals) bool { return len(e.deps) > 0 }
@@ -72,7 +67,7 @@ func (pl *planner) countable() (shape pathcount.Pattern, c countPlan, ok bool) {
 			return shape, c, false
 		}
 		shape.Rels = append(shape.Rels, pathcount.Rel{
-			From: pl.at[x.from.slot], To: pl.at[x.to.slot], Direction: x.direction, Types: x.types,
+			From: pl.at[x.from.slot], To: pl.at[x.to.slot], Direction: x.direction, Types: x.types, Clause: x.clause,
 		})
 		if x.variable {
 			shape.Chains = append(shape.Chains, pathcount.Chain{Rel: len(shape.Rels) - 1, Min: int(x.min), Max: int(x.max)})

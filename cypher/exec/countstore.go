@@ -116,13 +116,16 @@ func (x *patternRel) degree(haveFrom bool, earlier []*patternRel) stepBuilder {
 	}
 }
 
-// times hands one row on that stands for n.
+// times hands a row on that stands for n times as many as it did.
 func (r *run) times(n int64, f frame, next push) error {
 	if n == 0 {
 		return nil
 	}
 	was := r.weight
-	r.weight = n
+	if r.weight = multiplyCounts(was, n); r.weight == tooMany {
+		r.weight = was
+		return tooManyMatches()
+	}
 	err := next(f)
 	r.weight = was
 	return err

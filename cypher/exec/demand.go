@@ -3,120 +3,31 @@ package exec
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	"graticule/cypher/ast"
+	"graticule/cypher/internal/logical"
 	"graticule/graph"
 )
 
 // What the clauses after a MATCH do with its rows decides how much of each match has to be produced: a path that nobody
 // reads is not built, and where duplicates make no difference, each end of a variable-length relationship comes once.
 
-// compiledClause is what is known of a clause once it is compiled.
-type compiledClause struct {
-	pattern    *pattern       // of a MATCH
-	slots      map[string]int // in scope after a MATCH
-	projection *projection    // of WITH or RETURN
-	volatile   bool           // it calls a function that differs from call to call
-}
-
-// isVolatile tells whether the function with this lower-case name gives random results.
-func isVolatile(name string) bool {
-	return strings.Contains(name, "rand") || strings.Contains(name, "uuid") || strings.Contains(name, "shuffle")
-}
-
-// demands tells each MATCH what the later clauses need. asSet says that the consumer of the query ignores duplicates.
-func (c *compiler) demands(clauses []ast.Clause, compiled []compiledClause, asSet bool) {
-	if c.stepwise {
+// require tells the pattern what is needed of its rows. slots are those in scope behind it.
+func (p *pattern) require(d logical.Demand, slots map[string]int) {
+	if p.whole = !d.Partial; p.repeatable {
 		return
 	}
-	for i, cl := range compiled {
-		p := cl.pattern
-		if p == nil || p.repeatable {
-			continue
+	p.distinct, p.once = d.Distinct, d.AsSet
+	if d.Variables == nil {
+		return
+	}
+	p.needed, p.weighable, p.counting = map[int]bool{}, d.Weighted, d.Weighted
+	for name := range d.Variables {
+		if slot, ok := slots[name]; ok {
+			p.needed[slot], p.reads = true, append(p.reads, variableRead{slot: slot})
 		}
-		end := min(len(clauses), i+1+lookahead)
-		if p.needed == nil {
-			p.needed = c.slotsRead(clauses[i+1:end], cl.slots)
-		}
-		merged, passed := c.duplicates(clauses[i+1:end], compiled[i+1:end])
-		p.distinct = p.distinct || merged
-		p.once = p.once || passed && asSet && end == len(clauses)
-		p.simplify()
 	}
 }
-
-// lookahead is how many clauses after a MATCH are examined, so that compiling stays linear in their number.
-const lookahead = 16
-
-// onlyReads tells whether a clause turns each row into rows, with no other effect.
-func (c *compiler) onlyReads(cl ast.Clause) bool {
-	switch cl := cl.(type) {
-	case *ast.Match, *ast.Unwind, *ast.Filter, *ast.Let, *ast.With, *ast.Return, *ast.OrderByClause:
-		return true
-	case *ast.CallSubquery:
-		return cl.Transactions == nil && !cl.ImportAll && !c.isUpdating(cl.Query)
-	}
-	return false
-}
-
-// slotsRead returns the slots that the clauses may read before a projection drops them; nil if that may be any.
-func (c *compiler) slotsRead(clauses []ast.Clause, slots map[string]int) map[int]bool {
-	for i, cl := range clauses {
-		var proj *ast.Projection
-		switch cl := cl.(type) {
-		case *ast.With:
-			proj = &cl.Projection
-		case *ast.Return:
-			proj = &cl.Projection
-		}
-		switch {
-		case !c.onlyReads(cl), proj != nil && proj.Star && mergesRows(proj):
-			return nil
-		case proj == nil || proj.Star:
-			continue
-		}
-		names, read := map[string]bool{}, map[int]bool{}
-		partVariables(&ast.SingleQuery{Clauses: clauses[:i+1]}, names)
-		for name := range names {
-			if slot, ok := slots[name]; ok {
-				read[slot] = true
-			}
-		}
-		return read
-	}
-	return nil
-}
-
-// mergesRows tells whether a projection with a star may compare whole rows. Any item may be an aggregate.
-func mergesRows(p *ast.Projection) bool {
-	calls := func(e ast.Expr) bool { _, ok := e.(*ast.Call); return ok }
-	return p.Distinct || p.GroupBy != nil ||
-		slices.ContainsFunc(p.Items, func(i ast.ReturnItem) bool { return ast.Any(i.Expr, calls) })
-}
-
-// duplicates follows a repeated row through the clauses. It is either merged into the first by DISTINCT or by
-// aggregates that ignore it, or passed through all of them, or else it makes a difference.
-func (c *compiler) duplicates(clauses []ast.Clause, compiled []compiledClause) (merged, passed bool) {
-	for i, cl := range clauses {
-		p := compiled[i].projection
-		switch {
-		case !c.onlyReads(cl):
-			return false, false
-		case p != nil && p.groups:
-			return !slices.ContainsFunc(p.aggs, (*aggregate).countsDuplicates), false
-		case compiled[i].volatile:
-			return false, false
-		case p != nil && p.distinct:
-			return true, false
-		case p != nil && (p.skip != nil || p.limit != nil):
-			return false, false
-		}
-	}
-	return false, true
-}
-
-func (a *aggregate) countsDuplicates() bool { return !a.distinct && a.name != "min" && a.name != "max" }
 
 // leastLengths finds the calls min(length(path)) and min(size(relationships)) on variables of the pattern, and returns
 // them with the slots that they measure.
@@ -155,7 +66,7 @@ func measured(e ast.Expr) *ast.Variable {
 
 // argumentOf returns the only argument of a call of the named function; nil if e is none.
 func argumentOf(e ast.Expr, function string) ast.Expr {
-	if call, ok := e.(*ast.Call); ok && len(call.Args) == 1 && lowerName(call) == function {
+	if call, ok := e.(*ast.Call); ok && len(call.Args) == 1 && logical.FunctionName(call) == function {
 		return call.Args[0]
 	}
 	return nil

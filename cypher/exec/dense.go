@@ -56,6 +56,7 @@ func (b *builder) avoidingDense(expand op, x *patternRel, a action, earlier []*p
 		}
 	}
 	out := expand
+	out.through = nil
 	out.build = func(r *run, next push) push { return choose(r, expand.build(r, next), next) }
 	out.many = func(r *run, next take) push {
 		return choose(r, expand.many(r, next), func(f frame) error {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"graticule/cypher/ast"
+	"graticule/cypher/internal/logical"
 	"graticule/graph"
 )
 
@@ -18,13 +19,13 @@ const alternativesMax = 4
 // alternatives compiles the branches of a disjunction over several variables, if each compares properties with
 // constants. These cannot fail, so it does not matter on which rows they are tested.
 func (c *compiler) alternatives(p *pattern, e ast.Expr) (out [][]predicate) {
-	branches := operands(e, ast.OpOr)
-	if len(branches) < 2 || len(branches) > alternativesMax || len(c.deps(e)) < 2 || ast.Any(e, searches) {
+	branches := logical.Operands(nil, e, ast.OpOr)
+	if len(branches) < 2 || len(branches) > alternativesMax || len(c.deps(e)) < 2 || ast.Any(e, logical.IsSearch) {
 		return nil
 	}
 	for _, branch := range branches {
 		var all []predicate
-		for _, part := range operands(branch, ast.OpAnd) {
+		for _, part := range logical.Operands(nil, branch, ast.OpAnd) {
 			scratch := &pattern{}
 			for _, n := range p.nodes {
 				scratch.nodes = append(scratch.nodes, &patternNode{slot: n.slot})
@@ -42,18 +43,11 @@ func (c *compiler) alternatives(p *pattern, e ast.Expr) (out [][]predicate) {
 	return out
 }
 
-func operands(e ast.Expr, op ast.Op) []ast.Expr {
-	if b, ok := e.(*ast.Binary); ok && b.Op == op {
-		return append(operands(b.Left, op), operands(b.Right, op)...)
-	}
-	return []ast.Expr{e}
-}
-
 // union returns a step that solves the pattern by alternatives, if that costs less than limit.
 func (pl *planner) union(limit float64) []op {
 	p := pl.p
 	at := slices.IndexFunc(p.preds, func(pr predicate) bool { return pr.alternatives != nil })
-	if at < 0 || pl.r.writes || len(p.hints) > 0 ||
+	if at < 0 || !pl.fixed() || len(p.hints) > 0 ||
 		slices.ContainsFunc(p.rels, func(x *patternRel) bool { return !x.plainWalk() }) {
 		return nil
 	}
@@ -89,7 +83,7 @@ func (pl *planner) union(limit float64) []op {
 func (p *pattern) clone() (*pattern, map[*patternNode]*patternNode) {
 	out := &pattern{
 		paths: p.paths, measured: p.measured, lengths: p.lengths, repeatable: p.repeatable, dynamic: p.dynamic,
-		needed: p.needed, distinct: p.distinct, once: p.once, counting: p.counting, preds: p.preds,
+		stable: p.stable, constant: p.constant, needed: p.needed, distinct: p.distinct, once: p.once, counting: p.counting, preds: p.preds,
 	}
 	copies := map[*patternNode]*patternNode{}
 	for _, n := range p.nodes {

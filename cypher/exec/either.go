@@ -26,7 +26,7 @@ func (c *compiler) either(p *pattern, e *ast.Binary) {
 		}
 		s := seek{kind: seekEither, key: plan.KeyEither, deps: map[int]bool{}}
 		for _, b := range branches {
-			at := slices.IndexFunc(b.noted, func(n noted) bool { return of(n) && n.seek.kind != seekExists })
+			at := slices.IndexFunc(b.noted, func(n noted) bool { return of(n) && n.seek.kind != seekExists && n.seek.kind != seekComputed })
 			if at < 0 {
 				break
 			}
@@ -130,7 +130,7 @@ func valuesOf(seeks []seek) eval {
 				return graph.Null, err
 			case s.kind == seekEqual:
 				all = append(all, v)
-			case v.Kind() == graph.KindList, v.Kind() == graph.KindBytes:
+			case !v.IsNull():
 				all = append(all, fn.ListOf(v)...)
 			}
 		}

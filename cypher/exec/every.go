@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"graticule/cypher/ast"
+	"graticule/cypher/internal/logical"
 	"graticule/graph"
 )
 
@@ -16,8 +17,8 @@ func (c *compiler) everyElement(pr *predicate, e ast.Expr) {
 		return
 	}
 	of, rels := q.List, true
-	if call, ok := of.(*ast.Call); ok && len(call.Args) == 1 && (lowerName(call) == "nodes" || lowerName(call) == "relationships") {
-		of, rels = call.Args[0], lowerName(call) == "relationships"
+	if call, ok := of.(*ast.Call); ok && len(call.Args) == 1 && (logical.FunctionName(call) == "nodes" || logical.FunctionName(call) == "relationships") {
+		of, rels = call.Args[0], logical.FunctionName(call) == "relationships"
 	} else if v, ok := of.(*ast.Variable); !ok || c.scope.kinds[v.Name] != relListVar {
 		return
 	}
@@ -25,8 +26,7 @@ func (c *compiler) everyElement(pr *predicate, e ast.Expr) {
 	if !ok {
 		return
 	}
-	names := map[string]bool{}
-	freeVariables(q.Predicate, names)
+	names := logical.Mentions(q.Predicate)
 	if names[whole.Name] {
 		return // it looks at the path as a whole
 	}

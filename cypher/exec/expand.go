@@ -21,6 +21,7 @@ func (r *run) expandAll(at graph.NodeID, dir graph.Direction, types []graph.Type
 		if err := r.alive(); err != nil {
 			return err
 		}
+		r.charge(len(e.out.Rel))
 		if err := take(&e.out); err != nil {
 			return err
 		}
@@ -125,6 +126,7 @@ func (x *patternRel) expandOne(haveFrom bool, earlier []*patternRel) stepBuilder
 				if err := r.alive(); err != nil {
 					return err
 				}
+				r.charge(len(e.out.Rel))
 				for i, rel := range e.out.Rel {
 					if len(earlier) > 0 && usedBy(earlier, f, rel) {
 						continue
@@ -277,6 +279,7 @@ func (x *patternRel) eachRel(from relCursors, earlier []*patternRel) stepBuilder
 					if err := r.check(); err != nil {
 						return err
 					}
+					r.charge(n)
 					for k := range n {
 						v := graph.RelRef(ids[k])
 						if len(earlier) > 0 && usedBy(earlier, f, ids[k]) {

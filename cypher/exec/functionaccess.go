@@ -21,9 +21,7 @@ var builtinFunctions = sync.OnceValue(fn.Builtins)
 // function finds a function by its lower-case name, and notes a user-defined one for checkFunctions.
 func (c *compiler) function(name string) *fn.Function {
 	f := c.functions[name]
-	if isVolatile(name) {
-		c.volatile++
-	}
+
 	if f != nil && builtinFunctions()[name] == nil && !strings.HasPrefix(name, "graph.") && !slices.Contains(c.userFunctions, f.Name) {
 		c.userFunctions = append(c.userFunctions, f.Name)
 	}

@@ -6,6 +6,7 @@ import (
 
 	"graticule/cypher/ast"
 	"graticule/cypher/fn"
+	"graticule/cypher/internal/logical"
 	"graticule/graph"
 )
 
@@ -42,7 +43,7 @@ func (c *compiler) aggregateCall(e *ast.Call, name string) eval {
 	case len(e.Args) == 0 || len(e.Args) > 2:
 		c.fail(e, "InvalidNumberOfArguments", "Insufficient or too many parameters for function '%s'", name)
 	default:
-		if ast.Any(e.Args[0], isAggregate) {
+		if ast.Any(e.Args[0], logical.IsAggregate) {
 			c.fail(e, "NestedAggregation", "Can't use aggregate functions inside of aggregate functions.")
 		}
 		a.arg = c.expr(e.Args[0])
@@ -56,44 +57,31 @@ func (c *compiler) aggregateCall(e *ast.Call, name string) eval {
 	return func(_ *run, f frame) (graph.Value, error) { return f[a.slot], nil }
 }
 
-func isAggregate(e ast.Expr) bool {
-	call, ok := e.(*ast.Call)
-	return ok && fn.Aggregates[lowerName(call)]
-}
-
-func lowerName(c *ast.Call) string {
-	b := []byte(c.Name.Value)
-	for i := range b {
-		if b[i] >= 'A' && b[i] <= 'Z' {
-			b[i] |= 0x20
-		}
-	}
-	return string(b)
-}
-
 // groupSink groups rows by their keys. When there is no memory left for more
 // groups, rows of others are put off, and so are values of DISTINCT aggregates. What
 // groups keep until the end is written down when there is no memory for it (kept.go).
 type groupSink struct {
-	r      *run
-	p      *projection
-	level  int // of partitions
-	groups map[string]*group
-	order  []*group
-	held   int64
-	key    []byte
-	values []graph.Value // of the keys of the row at hand
-	args   []graph.Value // of the aggregates
-	last   frame         // of the newest group
-	place  int64         // rows that came so far
-	seen   dedup         // of DISTINCT aggregates: by group, aggregate and value
-	late   *overflow     // rows of groups that have no memory
-	kept   keptValues    // of aggregates that keep them
-	next   sink
-	enough *errEnough
-	cols   groupColumns
-	parted bool     // its groups are to be merged with others
-	first  *arrival // of rows the first of which decides; else nil
+	r          *run
+	p          *projection
+	level      int // of partitions
+	groups     map[string]*group
+	order      []*group
+	held       int64
+	key        []byte
+	values     []graph.Value // of the keys of the row at hand
+	args       []graph.Value // of the aggregates
+	recent     *group        // the last one that was found by a long key
+	recentKeys []graph.Value
+	last       frame      // of the newest group
+	place      int64      // rows that came so far
+	seen       dedup      // of DISTINCT aggregates: by group, aggregate and value
+	late       *overflow  // rows of groups that have no memory
+	kept       keptValues // of aggregates that keep them
+	next       sink
+	enough     *errEnough
+	cols       groupColumns
+	parted     bool     // its groups are to be merged with others
+	first      *arrival // of rows the first of which decides; else nil
 }
 
 func newGroupSink(r *run, p *projection, next sink, enough *errEnough) *groupSink {
@@ -197,14 +185,23 @@ func (s *groupSink) putOff(place, weight int64, keys, args []graph.Value, f fram
 	return s.late.put(s.key, record)
 }
 
+// longKey is the length from which on a key takes longer to make than to compare with the one before.
+const longKey = 256
+
 // find gives the group of the keys' values, a new one for the first row f; nil
 // when there is no memory for it.
 func (s *groupSink) find(place int64, values []graph.Value, f frame) (*group, error) {
+	if s.recent != nil && slices.Equal(values, s.recentKeys) { // identical, so a long list need not be read
+		return s.recent, nil
+	}
 	s.key = s.key[:0]
 	for _, v := range values {
 		s.key = graph.AppendKey(s.key, v)
 	}
 	if g := s.groups[string(s.key)]; g != nil || s.late != nil {
+		if len(s.key) > longKey {
+			s.recent, s.recentKeys = g, append(s.recentKeys[:0], values...)
+		}
 		return g, nil
 	}
 	n := int64(len(s.key)) + frameSize(f, s.last) + 208 + int64(96*len(s.p.aggs))
@@ -339,7 +336,7 @@ func (s *groupSink) finish(give func(place int64, f frame) error) error {
 			}
 		}
 	}
-	s.groups, s.order, s.last = nil, nil, nil
+	s.groups, s.order, s.last, s.recent = nil, nil, nil, nil
 	s.r.shrink(s.held)
 	s.held = 0
 	if s.late == nil {

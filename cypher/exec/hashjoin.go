@@ -1,18 +1,29 @@
 package exec
 
-import "graticule/graph"
+import (
+	"cmp"
 
-// hashJoin solves a node by n.key = value with a table of all candidates, made
-// when the first row comes. A table that outgrows the memory goes to files, and
-// the rows that look it up wait until the pattern has made all of them (putoff.go).
+	"graticule/graph"
+)
+
+// hashJoin solves a node by an equality with a table of all candidates, made when the first row comes. A table that
+// outgrows the memory goes to files, and the rows that look it up wait until the pattern has made all of them
+// (putoff.go). Where either side of the equality fails, the pair goes on, so that conditions decide in their order.
 func (n *patternNode) hashJoin(s seek, scan stepBuilder) stepBuilder {
 	return func(r *run, next push) push {
 		t := &hashTable{r: r, holding: holding{holder: r.holder}, late: r.lateJoin(next, n.slot)}
 		filled := false
+		var failed []graph.NodeID
+		all := scan(r, next)
 		fill := scan(r, func(f frame) error {
-			v, err := r.property(f[n.slot], s.key)
-			if err != nil || v.IsNull() {
-				return err
+			r.charge(1)
+			v, err := s.keyOf(r, f, n.slot)
+			if err != nil {
+				failed = append(failed, f[n.slot].NodeID())
+				return r.check()
+			}
+			if v.IsNull() {
+				return nil
 			}
 			t.key = graph.AppendKey(t.key[:0], v)
 			return t.add(f[n.slot].NodeID())
@@ -25,22 +36,30 @@ func (n *patternNode) hashJoin(s seek, scan stepBuilder) stepBuilder {
 				}
 			}
 			v, err := s.value(r, f)
-			if err != nil || v.IsNull() {
+			if err != nil {
+				return all(f)
+			}
+			if err := r.eachNode(failed, n.slot, f, next); err != nil || v.IsNull() {
 				return err
 			}
 			t.key = graph.AppendKey(t.key[:0], v)
 			if t.ids == nil {
 				return t.late.putOff(t.key, f)
 			}
-			for _, id := range t.ids[string(t.key)] {
-				f[n.slot] = graph.NodeRef(id)
-				if err := next(f); err != nil {
-					return err
-				}
-			}
-			return nil
+			return r.eachNode(t.ids[string(t.key)], n.slot, f, next)
 		}
 	}
+}
+
+// eachNode hands on a row for each node.
+func (r *run) eachNode(ids []graph.NodeID, slot int, f frame, next push) error {
+	for _, id := range ids {
+		f[slot] = graph.NodeRef(id)
+		if err := cmp.Or(next(f), r.alive()); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // hashTable finds nodes by keys.

@@ -5,6 +5,7 @@ import (
 
 	"graticule/cypher/ast"
 	"graticule/cypher/fn"
+	"graticule/cypher/internal/logical"
 	"graticule/graph"
 )
 
@@ -136,7 +137,7 @@ func (r *run) sharedTable(id int, list graph.Value, uses int) *valueTable {
 }
 
 func sameInAllRows(e ast.Expr) bool {
-	if call, ok := e.(*ast.Call); ok && lowerName(call) == "range" {
+	if call, ok := e.(*ast.Call); ok && logical.FunctionName(call) == "range" {
 		for _, a := range call.Args {
 			if !sameInAllRows(a) {
 				return false

@@ -14,6 +14,7 @@ import (
 type indexUse struct {
 	index      graph.Index
 	bounds     []seek
+	byID       *seek // of a relationship that is found by its id, without an index
 	descending bool
 	name       string // of the operator, without what it is on
 	how        string // for plans
@@ -23,7 +24,7 @@ type indexUse struct {
 func useIndex(x graph.Index, seeks []seek, ready func(map[int]bool) bool) (u indexUse, ok bool) {
 	var bounds []seek
 	for _, s := range seeks {
-		if s.key == x.Properties[0] && plan.Serves(x.Type, s.kind) && ready(s.deps) {
+		if s.key == x.Properties[0] && plan.Serves(x.Type, s.kind) && ready(s.deps) && !s.tentative {
 			bounds = append(bounds, s)
 		}
 	}
@@ -166,6 +167,13 @@ func indexDetails(title string, x graph.Index, how string) string {
 
 // relIndex is what the planner chose to find x with; nil for a scan.
 func (pl *planner) relIndex(x *patternRel, chosen plan.Access) *indexUse {
+	if chosen.Kind == plan.SeekID {
+		u := &indexUse{byID: &x.conditions()[chosen.Conditions[0]], name: "ByIdSeek"}
+		if u.byID.key == keyElementID {
+			u.name = "ByElementIdSeek"
+		}
+		return u
+	}
 	if chosen.Kind != plan.IndexSeek && chosen.Kind != plan.IndexRange {
 		return nil
 	}

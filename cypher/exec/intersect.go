@@ -1,20 +1,15 @@
 package exec
 
-import (
-	"slices"
-
-	"graticule/graph"
-)
+import "graticule/graph"
 
 // An intersection finds a node as the neighbour of several solved ones: it walks
 // the shortest of their lists of relationships and looks each neighbour up in
 // the others. A list is put into a table once for all rows in a row that have
-// the same node. Only statements that do not write use it.
+// the same node.
 type intersection struct {
-	node    *patternNode
-	legs    []leg
-	earlier []*patternRel
-	apart   bool // the legs must be different relationships
+	node  *patternNode
+	legs  []leg
+	apart bool // legs of one clause must be different relationships
 }
 
 // leg is one of the relationships that meet.
@@ -23,10 +18,11 @@ type leg struct {
 	haveFrom bool // it leads from its solved From
 	near     int  // slot of its solved end
 	dir      graph.Direction
+	earlier  []*patternRel // from which it must differ
 }
 
-func newLeg(x *patternRel, to *patternNode) leg {
-	l := leg{x: x, haveFrom: x.to == to}
+func newLeg(x *patternRel, to *patternNode, earlier []*patternRel) leg {
+	l := leg{x: x, haveFrom: x.to == to, earlier: x.sameClause(earlier)}
 	l.near, _, l.dir = x.sides(l.haveFrom)
 	return l
 }
@@ -235,7 +231,7 @@ func (m *meeting) meet(f frame, walked int, a *graph.Adjacency, next take) error
 // usable tells whether the chosen relationship of a leg may stand there.
 func (m *meeting) usable(f frame, i int, c graph.NodeID) (bool, error) {
 	rel := m.chosen[i]
-	if len(m.earlier) > 0 && usedBy(m.earlier, f, rel) {
+	if usedBy(m.legs[i].earlier, f, rel) {
 		return false, nil
 	}
 	if m.plain[i] {
@@ -262,8 +258,10 @@ func (m *meeting) combine(f frame, walked, i, k int, c graph.NodeID, next take) 
 		return m.flush(f, next)
 	}
 	choose := func(rel graph.RelID) error {
-		if m.apart && (slices.Contains(m.chosen[:i], rel) || rel == m.chosen[walked]) {
-			return nil
+		for other, chosen := range m.chosen {
+			if chosen == rel && (other < i || other == walked) && m.apart && m.legs[other].x.clause == m.legs[i].x.clause {
+				return nil
+			}
 		}
 		m.chosen[i] = rel
 		if ok, err := m.usable(f, i, c); err != nil || !ok {

@@ -9,8 +9,8 @@ import (
 
 // A patternJoin puts the rows of one part of a pattern, its side, into a table
 // by the nodes it has in common with the other part, whose rows then look them
-// up. Without such nodes it gives every pair. Only statements that do not write
-// use it. A table that outgrows the memory goes to files (putoff.go).
+// up. Without such nodes it gives every pair.
+// A table that outgrows the memory goes to files (putoff.go).
 type patternJoin struct {
 	side  []op
 	outer []int           // slots of earlier clauses that the side reads

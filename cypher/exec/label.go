@@ -1,7 +1,6 @@
 package exec
 
 import (
-	"slices"
 	"strings"
 
 	"graticule/cypher/ast"
@@ -52,21 +51,6 @@ func (c *compiler) labelTest(l ast.LabelExpr) labelTest {
 	return nil
 }
 
-// isDynamic tells whether a label expression computes a label.
-func isDynamic(l ast.LabelExpr) bool {
-	switch l := l.(type) {
-	case *ast.LabelDynamic:
-		return true
-	case *ast.LabelNot:
-		return isDynamic(l.Operand)
-	case *ast.LabelAnd:
-		return slices.ContainsFunc(l.Operands, isDynamic)
-	case *ast.LabelOr:
-		return slices.ContainsFunc(l.Operands, isDynamic)
-	}
-	return false
-}
-
 func (c *compiler) labelTests(ls []ast.LabelExpr, or bool) labelTest {
 	tests := make([]labelTest, len(ls))
 	for i, l := range ls {
@@ -104,61 +88,4 @@ func labelNames(r *run, f frame, e eval) ([]string, error) {
 		}
 	}
 	return out, nil
-}
-
-// mustHave gives the names that every match of l has.
-func mustHave(l ast.LabelExpr) []string {
-	switch l := l.(type) {
-	case *ast.LabelName:
-		return []string{l.Name}
-	case *ast.LabelAnd:
-		var out []string
-		for _, o := range l.Operands {
-			out = append(out, mustHave(o)...)
-		}
-		return out
-	}
-	return nil
-}
-
-// someOf gives labels of which whatever fits l has one, nil when there are none.
-func someOf(l ast.LabelExpr) (out []string) {
-	switch l := l.(type) {
-	case *ast.LabelName:
-		return []string{l.Name}
-	case *ast.LabelOr:
-		for _, o := range l.Operands {
-			names := someOf(o)
-			if names == nil {
-				return nil
-			}
-			out = append(out, names...)
-		}
-	case *ast.LabelAnd:
-		for _, o := range l.Operands {
-			if names := someOf(o); names != nil && (out == nil || len(names) < len(out)) {
-				out = names
-			}
-		}
-	}
-	return out
-}
-
-// oneOf gives the names of a plain a|b|c list of types, ok=false for anything else.
-func oneOf(l ast.LabelExpr) ([]string, bool) {
-	switch l := l.(type) {
-	case *ast.LabelName:
-		return []string{l.Name}, true
-	case *ast.LabelOr:
-		var out []string
-		for _, o := range l.Operands {
-			n, ok := o.(*ast.LabelName)
-			if !ok {
-				return nil, false
-			}
-			out = append(out, n.Name)
-		}
-		return out, true
-	}
-	return nil, false
 }

@@ -6,6 +6,7 @@ import (
 
 	"graticule/cypher/ast"
 	"graticule/cypher/fn"
+	"graticule/cypher/internal/logical"
 	"graticule/graph"
 )
 
@@ -113,7 +114,7 @@ func (e *elements) chunks(r *run, take func(from int64, values *graph.Column) er
 // elementsOf compiles a list expression whose elements are taken one by one.
 func (c *compiler) elementsOf(e ast.Expr) func(r *run, f frame) (elements, error) {
 	value := c.expr(e) // checks names and argument counts
-	if call, ok := e.(*ast.Call); ok && lowerName(call) == "range" {
+	if call, ok := e.(*ast.Call); ok && logical.FunctionName(call) == "range" {
 		args := c.exprs(call.Args)
 		return func(r *run, f frame) (elements, error) {
 			var values [3]graph.Value

@@ -3,7 +3,7 @@ package exec
 import (
 	"slices"
 
-	"graticule/cypher/ast"
+	"graticule/cypher/internal/logical"
 	"graticule/graph"
 )
 
@@ -149,23 +149,23 @@ func (a *startedAhead) close() {
 }
 
 // subquery compiles the body of a CALL. On a composite database it notes the fragments that the incoming row decides.
-func (c *compiler) subquery(cl *ast.CallSubquery, outer *scope) *queryPlan {
+func (c *compiler) subquery(cl *logical.Apply, outer *scope) *queryPlan {
 	cut := c.cutting
 	if cut == nil {
-		return c.query(cl.Query)
+		return c.query(cl.Body, !cl.Scoped)
 	}
 	for _, part := range cl.Query.Parts {
 		cut.callers[part] = outer
 	}
 	before, width := len(cut.remotes), c.width
-	plan := c.query(cl.Query)
+	plan := c.query(cl.Body, !cl.Scoped)
 	decided := slices.DeleteFunc(slices.Clone(cut.remotes[before:]), func(x *remote) bool { return x.needs > width })
 	if i := slices.IndexFunc(decided, func(x *remote) bool { return x.writes }); i >= 0 {
 		plan.writer = decided[i]
 	}
 	// Beside a write, a fragment must see what the earlier rows have done, so only a sole one can take all rows at once.
 	if sole := len(cl.Query.Parts) == 1 && cl.Query.Next == nil && cut.Parts[cl.Query.Parts[0]] != nil; sole ||
-		!c.isUpdating(cl.Query) {
+		!cl.Body.Writes() {
 		plan.ahead = slices.DeleteFunc(decided, func(x *remote) bool { return x.guarded })
 	}
 	if cl.Transactions != nil {
@@ -294,17 +294,4 @@ func (cut *cutting) guard(from int) {
 	for i := from; i < cut.started(); i++ {
 		cut.remotes[i].guarded = cut.remotes[i].needs > 0
 	}
-}
-
-// keepsEveryRow tells whether each row that enters a clause leaves it.
-func keepsEveryRow(cl ast.Clause) bool {
-	switch cl := cl.(type) {
-	case *ast.Let, *ast.Use:
-		return true
-	case *ast.With:
-		return cl.Where == nil && cl.Skip == nil && cl.Limit == nil
-	case *ast.CallSubquery:
-		return cl.Optional
-	}
-	return false
 }

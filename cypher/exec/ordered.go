@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"graticule/cypher/ast"
+	"graticule/cypher/internal/logical"
 	"graticule/cypher/plan"
 	"graticule/graph"
 )
@@ -59,20 +60,18 @@ type orderedFrom struct {
 	grouping *projection // that the rows have passed; its groups keep the order of their first rows
 }
 
-// clause follows the rows through a clause that stands behind the first one.
-func (o *orderedFrom) clause(c *compiler, cl ast.Clause, p *pattern) {
-	switch cl := cl.(type) {
-	case *ast.Match:
-		if !cl.Optional {
+// pass follows the rows through an operator behind the first pattern. p is the pattern of a Match.
+func (o *orderedFrom) pass(op logical.Operator, p *pattern) {
+	switch op := op.(type) {
+	case *logical.Match:
+		if !op.Optional {
 			o.between = append(o.between, p)
 		}
-	case *ast.With, *ast.Let, *ast.OrderByClause, *ast.Unwind, *ast.Filter:
-	case *ast.CallSubquery:
-		if cl.Transactions != nil || c.isUpdating(cl.Query) {
+	case *logical.Project, *logical.Eager:
+	default:
+		if !logical.KeepsOrder(op) {
 			o.first = nil
 		}
-	default:
-		o.first = nil
 	}
 }
 

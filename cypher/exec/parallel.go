@@ -98,7 +98,7 @@ func severalCores(r *run, p *pattern, ops []op, groups *groupSink) *teamwork {
 // nothing was done.
 func (t *teamwork) run(f frame) (done bool, err error) {
 	s, pool := t.groups, t.r.env.Workers
-	if s.place > 0 || len(s.order) > 0 || s.late != nil {
+	if t.r.weight > 1 || s.place > 0 || len(s.order) > 0 || s.late != nil {
 		return false, nil // there are groups of earlier rows
 	}
 	helpers := pool.take(pool.Limit)

@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 
 	"graticule/cypher/ast"
+	"graticule/cypher/internal/logical"
 	"graticule/cypher/plan"
 	"graticule/graph"
 )
@@ -30,6 +31,7 @@ type pattern struct {
 	counting bool
 	// weighable tells that a row may stand for many, whatever is computed of it.
 	weighable bool
+	computes  bool           // aggregates compute on each weighted row, which then costs about as much as it saves
 	reads     []variableRead // how the needed slots are used
 
 	measured map[int]bool  // slots of paths and lists of which min(length) is taken; that alone does not make them needed
@@ -38,13 +40,17 @@ type pattern struct {
 
 	wish    *orderWish
 	ordered bool // what follows may rest on the order of its rows: a run keeps its plan
+	// In a statement that writes, stable tells that what it reads does not change while its steps exist, and constant
+	// that it does not change at all.
+	stable, constant bool
 	// whole tells that the consumer takes all rows, so that the pattern may be
 	// solved in parts that are joined.
 	whole bool
 
-	hints   map[int]*plan.Hint // of nodes, by slot
-	dynamic bool               // labels or types are computed
-	noted   []noted            // by the conjunct being compiled
+	hints     map[int]*plan.Hint // of nodes, by slot
+	tentative bool               // the conjunct being compiled is
+	dynamic   bool               // labels or types are computed
+	noted     []noted            // by the conjunct being compiled
 
 	later   []func() // compiling that waits until all variables of the pattern are known
 	planned atomic.Pointer[planned]
@@ -149,8 +155,13 @@ type predicate struct {
 	alternatives [][]predicate // of a disjunction, each a conjunction; nil: it is not worth splitting
 }
 
+// onePath compiles a pattern of one path. where may be nil.
+func (c *compiler) onePath(path *ast.PathPattern, where ast.Expr) *pattern {
+	return c.pattern([]logical.Part{{PathPattern: path}}, logical.Conditions(where))
+}
+
 // pattern compiles path patterns in the current scope; new variables are bound in it.
-func (c *compiler) pattern(parts []*ast.PathPattern, where ast.Expr) *pattern {
+func (c *compiler) pattern(parts []logical.Part, where []logical.Condition) *pattern {
 	known := map[string]bool{}
 	for n := range c.scope.slots {
 		known[n] = true
@@ -158,22 +169,25 @@ func (c *compiler) pattern(parts []*ast.PathPattern, where ast.Expr) *pattern {
 	return c.patternIn(parts, where, known)
 }
 
-func (c *compiler) patternIn(parts []*ast.PathPattern, where ast.Expr, known map[string]bool) *pattern {
-	p := &pattern{id: c.patterns, repeatable: c.repeatable}
+func (c *compiler) patternIn(parts []logical.Part, where []logical.Condition, known map[string]bool) *pattern {
+	p := &pattern{id: c.patterns, repeatable: c.repeatable, stable: c.constant, constant: c.constant}
 	c.patterns++
 	var inline []ast.Expr
 	for _, part := range parts {
 		before := len(p.rels)
-		inline = append(inline, c.path(p, part, known)...)
+		inline = append(inline, c.path(p, part.PathPattern, known)...)
 		for _, x := range p.rels[before:] {
-			x.clause = c.clauseOf[part]
+			x.clause = part.Clause
 		}
 	}
 	if size := len(p.nodes) + len(p.rels); size > patternMax {
 		c.fail(parts[0], "", "A pattern of %d nodes and relationships is too large; the limit is %d. Split it up into several clauses.", size, patternMax)
 	}
 	c.repeatable = false // not for the patterns within expressions
-	c.conditions(p, append(inline, where))
+	c.conditions(p, inline)
+	for _, condition := range where {
+		c.conjunct(p, condition)
+	}
 	c.repeatable = p.repeatable
 	return p
 }
@@ -193,7 +207,9 @@ func (c *compiler) conditions(p *pattern, where []ast.Expr) {
 		p.release(x.slot, &x.props, inPattern)
 	}
 	for _, e := range where {
-		c.conjuncts(p, e)
+		for _, condition := range logical.Conditions(e) {
+			c.conjunct(p, condition)
+		}
 	}
 }
 
@@ -295,10 +311,24 @@ func (c *compiler) boolean(e ast.Expr) eval {
 	}
 }
 
+// conjunctTest compiles one conjunct. A tentative one lets a row pass on which it fails.
+func (c *compiler) conjunctTest(condition logical.Condition) eval {
+	test := c.boolean(condition.Expr)
+	if !condition.Tentative {
+		return test
+	}
+	return func(r *run, f frame) (graph.Value, error) {
+		v, err := test(r, f)
+		if err != nil {
+			return graph.True, r.check()
+		}
+		return v, nil
+	}
+}
+
 // deps gives the slots of the variables e reads.
 func (c *compiler) deps(e ast.Expr) map[int]bool {
-	names := map[string]bool{}
-	freeVariables(e, names)
+	names := logical.Mentions(e)
 	out := map[int]bool{}
 	for n := range names {
 		if s, ok := c.scope.slots[n]; ok {
@@ -481,7 +511,7 @@ func (c *compiler) node(p *pattern, el *ast.NodePattern, known map[string]bool) 
 		p.nodes = append(p.nodes, n)
 	}
 	if el.Labels != nil {
-		p.dynamic = p.dynamic || isDynamic(el.Labels)
+		p.dynamic = p.dynamic || logical.IsDynamic(el.Labels)
 		test := c.labelTest(el.Labels)
 		if l, ok := el.Labels.(*ast.LabelName); ok && n.test == nil {
 			n.plain = l.Name
@@ -499,9 +529,9 @@ func (c *compiler) node(p *pattern, el *ast.NodePattern, known map[string]bool) 
 		}
 		n.test = test
 		n.labels = el.Labels
-		n.must = append(n.must, mustHave(el.Labels)...)
+		n.must = append(n.must, logical.RequiredLabels(el.Labels)...)
 		if n.anyOf == nil {
-			n.anyOf = someOf(el.Labels)
+			n.anyOf = logical.PossibleLabels(el.Labels)
 		}
 	}
 	p.later = append(p.later, func() { n.props = append(n.props, c.propEquals(el.Properties)...) })
@@ -565,13 +595,28 @@ func (c *compiler) rel(p *pattern, el *ast.RelPattern, known map[string]bool) *p
 		rel.slot = c.slot()
 	}
 	if el.Types != nil {
-		p.dynamic = p.dynamic || isDynamic(el.Types)
+		p.dynamic = p.dynamic || logical.IsDynamic(el.Types)
 		var ok bool
-		if rel.types, ok = oneOf(el.Types); !ok {
+		if rel.types, ok = logical.TypeList(el.Types); !ok {
 			rel.types, rel.test = nil, c.labelTest(el.Types)
 		}
 	}
 	p.later = append(p.later, func() { rel.props = c.propEquals(el.Properties) })
 	p.rels = append(p.rels, rel)
 	return rel
+}
+
+// sameClause returns those of the relationships from which x has to differ.
+func (x *patternRel) sameClause(rels []*patternRel) []*patternRel {
+	return slices.DeleteFunc(slices.Clone(rels), func(other *patternRel) bool { return other.clause != x.clause })
+}
+
+// mayRepeat tells whether one relationship could stand in two of the clauses that were joined.
+func (p *pattern) mayRepeat() bool {
+	for i, x := range p.rels {
+		if slices.ContainsFunc(p.rels[:i], func(other *patternRel) bool { return other.clause != x.clause && x.mayShare(other) }) {
+			return true
+		}
+	}
+	return false
 }

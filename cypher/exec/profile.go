@@ -18,7 +18,48 @@ type Operator struct {
 }
 
 // opProfile is what a profiled run counted at one step.
-type opProfile struct{ rows, calls int64 }
+type opProfile struct {
+	rows, calls int64
+	visited     int64 // entities that it looked at, where it tells
+	nested      int64 // hits of the patterns and subqueries in its expressions
+}
+
+func (p opProfile) hits() int64 { return p.calls + max(p.rows, p.visited) + p.nested }
+
+// charge counts entities that the operator at work has looked at.
+func (r *run) charge(n int) {
+	switch {
+	case r.working == nil:
+	case r.within > 0:
+		r.working.nested += int64(n)
+	default:
+		r.working.visited += int64(n)
+	}
+}
+
+// charging counts all nodes with the labels for each row of a step that the store answers by a scan.
+func (r *run) charging(labels []string, step push) push {
+	if r.profile == nil {
+		return step
+	}
+	return func(f frame) error {
+		if label, ok := r.rarest(labels); ok {
+			r.charge(int(r.graph.EstimateNodes(label)))
+		}
+		return step(f)
+	}
+}
+
+// work calls do with p as the operator at work. Within an expression, that stays the one that has the expression.
+func (r *run) work(p *opProfile, do func() error) error {
+	if r.within > 0 {
+		r.charge(1)
+		return do()
+	}
+	defer func(outer *opProfile) { r.working = outer }(r.working)
+	r.working = p
+	return do()
+}
 
 func (r *run) profiled(key any) *opProfile {
 	p := r.profile[key]
@@ -49,7 +90,7 @@ func (r *run) counted(o *op, step push) push {
 	p := r.profiled(o)
 	return func(f frame) error {
 		p.calls++
-		return step(f)
+		return r.work(p, func() error { return step(f) })
 	}
 }
 
@@ -60,6 +101,21 @@ func (r *run) watched(o *operator, next sink) sink {
 	}
 	return &watchSink{r: r, p: r.profiled(o), next: next}
 }
+
+// entered makes a stage the operator at work while it takes rows, when the run is profiled.
+func (r *run) entered(o *operator, stage sink) sink {
+	if r.profile == nil {
+		return stage
+	}
+	return &enteredSink{r: r, p: r.profiled(o), next: stage}
+}
+
+type enteredSink watchSink
+
+func (s *enteredSink) push(f frame) error {
+	return s.r.work(s.p, func() error { return s.next.push(f) })
+}
+func (s *enteredSink) done() error { return s.r.work(s.p, s.next.done) }
 
 type watchSink struct {
 	r    *run
@@ -113,8 +169,12 @@ func (q *queryPlan) operators(r *run) *Operator {
 		}
 		root = &Operator{Name: "Union", Estimated: root.Estimated + o.Estimated, Rows: root.Rows + o.Rows, Children: []*Operator{root, o}}
 	}
-	if len(q.distinct) > 0 && q.distinct[0] {
+	if q.distinct {
 		root = &Operator{Name: "Distinct", Details: strings.Join(q.columns, ", "), Estimated: root.Estimated, Rows: root.Rows, Children: children(root)}
+	}
+	if q.next != nil {
+		next := q.next.operators(r)
+		root = &Operator{Name: "Apply", Details: "NEXT", Estimated: next.Estimated, Rows: next.Rows, Children: []*Operator{root, next}}
 	}
 	return root
 }
@@ -123,7 +183,7 @@ func (ch *chain) operators(r *run) *Operator {
 	at := &Operator{Name: "Argument", Estimated: 1, Rows: 1}
 	leaf, order := true, ""
 	on := func(name, details string, estimated float64, p opProfile) {
-		o := &Operator{Name: name, Details: details, Order: order, Estimated: estimated, Rows: p.rows, Hits: p.rows + p.calls}
+		o := &Operator{Name: name, Details: details, Order: order, Estimated: estimated, Rows: p.rows, Hits: p.hits()}
 		if !leaf {
 			o.Children = children(at)
 		}
@@ -163,6 +223,7 @@ func (ch *chain) operators(r *run) *Operator {
 					order = st.proj.orderText
 				}
 				on(name, details, estimated, p)
+				p.nested = 0
 			}, &at)
 		case st.remote != nil:
 			on(st.name, st.remote.describe(r), at.Estimated, p)
@@ -176,11 +237,16 @@ func (ch *chain) operators(r *run) *Operator {
 	return at
 }
 
-func (r *run) profileOf(key any) opProfile {
+func (r *run) profileOf(key any) (out opProfile) {
 	if p := r.profile[key]; p != nil {
-		return *p
+		out = *p
 	}
-	return opProfile{}
+	if o, ok := key.(*op); ok && o.reversal != nil {
+		for i := range o.reversal.ops {
+			out.nested += r.profileOf(&o.reversal.ops[i]).hits()
+		}
+	}
+	return out
 }
 
 // solving hands on the steps of a pattern, each with the side of a join.
@@ -190,7 +256,7 @@ func (r *run) solving(ops []op, on func(o *op, side *Operator)) {
 		if j := ops[i].side; j != nil {
 			r.solving(j.side, func(o *op, other *Operator) {
 				p := r.profileOf(o)
-				next := &Operator{Name: o.name, Details: o.details, Estimated: o.rows, Rows: p.rows, Hits: p.rows + p.calls, Children: children(side)}
+				next := &Operator{Name: o.name, Details: o.details, Estimated: o.rows, Rows: p.rows, Hits: p.hits(), Children: children(side)}
 				if side = next; other != nil {
 					next.Children = append(next.Children, other)
 				}

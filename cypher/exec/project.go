@@ -9,6 +9,7 @@ import (
 
 	"graticule/cypher/ast"
 	"graticule/cypher/fn"
+	"graticule/cypher/internal/logical"
 	"graticule/graph"
 	"graticule/status"
 )
@@ -72,7 +73,7 @@ func (c *compiler) projection(p *ast.Projection, n ast.Node, isWith bool) *proje
 		}
 	}
 	for _, i := range p.Items {
-		name := c.itemName(i)
+		name := logical.Column(i, c.source)
 		v, isVar := i.Expr.(*ast.Variable)
 		if isWith && i.Alias == nil && !isVar {
 			c.fail(i, "NoExpressionAlias", "Expression in WITH must be aliased (use AS)")
@@ -143,12 +144,11 @@ func (c *compiler) projection(p *ast.Projection, n ast.Node, isWith bool) *proje
 		if _, isVar := i.expr.(*ast.Variable); i.expr == nil || isVar || strings.HasPrefix(i.name, " group ") {
 			continue
 		}
-		names, same := map[string]bool{}, true
-		freeVariables(i.expr, names)
-		for n := range names {
+		same := true
+		for n := range logical.Mentions(i.expr) {
 			same = same && sorting.slots[n] == before.slots[n]
 		}
-		if same && !writtenOut(i.expr) {
+		if same && !writtenOut(i.expr) && i.expr.At() != (ast.Span{}) {
 			c.projected[i.expr.At().Text(c.source)] = after.slots[i.name]
 		}
 	}
@@ -229,20 +229,9 @@ func liveSlots(p *projection, scopes ...*scope) []int {
 	return slices.Sorted(maps.Keys(live))
 }
 
-// itemName gives the column of an item: its alias, its variable or its text.
-func (c *compiler) itemName(i ast.ReturnItem) string {
-	if i.Alias != nil {
-		return i.Alias.Value
-	}
-	if v, ok := i.Expr.(*ast.Variable); ok {
-		return v.Name
-	}
-	return i.Span.Text(c.source)
-}
-
 // projects tells whether an item of p has a name.
 func (c *compiler) projects(p *ast.Projection, name string) bool {
-	return slices.ContainsFunc(p.Items, func(i ast.ReturnItem) bool { return c.itemName(i) == name })
+	return slices.ContainsFunc(p.Items, func(i ast.ReturnItem) bool { return logical.Column(i, c.source) == name })
 }
 
 // hiddenKeys gives the keys of GROUP BY that no item gives.
@@ -281,7 +270,7 @@ func (c *compiler) sortValue(o ast.SortItem, p *ast.Projection, out *projection)
 // ORDER BY, -1 when none has.
 func (c *compiler) sortedItem(o ast.SortItem, p *ast.Projection, out *projection) int {
 	text := o.Expr.At().Text(c.source)
-	i := slices.IndexFunc(p.Items, func(item ast.ReturnItem) bool { return item.Span.Text(c.source) == text })
+	i := slices.IndexFunc(p.Items, func(item ast.ReturnItem) bool { return text != "" && item.Span.Text(c.source) == text })
 	if i < 0 {
 		return -1
 	}
@@ -495,17 +484,11 @@ func (s *limitSink) done() error {
 // inform tells the pattern of the MATCH right before a projection what the
 // projection needs of it.
 func (c *compiler) inform(p *pattern, optional bool, proj *ast.Projection, out *projection) {
-	if p == nil || proj.Star || p.repeatable || proj.GroupBy != nil {
+	if p.needed == nil || proj.Star || proj.GroupBy != nil {
 		return
 	}
 	own := p.ownSlots()
-	counting, distinct := len(out.aggs) > 0, out.distinct && len(out.aggs) == 0
-	if len(out.aggs) > 0 {
-		distinct = true
-		for _, a := range out.aggs {
-			distinct = distinct && (a.distinct || a.name == "min" || a.name == "max")
-		}
-	}
+	counting := len(out.aggs) > 0
 	// count(v) of an entity that the pattern always finds is count(*).
 	counted := map[*ast.Call]bool{}
 	for _, a := range out.aggs {
@@ -518,7 +501,7 @@ func (c *compiler) inform(p *pattern, optional bool, proj *ast.Projection, out *
 			counting = false
 		}
 	}
-	if len(out.names) == 1 && out.names[0] == countedRow {
+	if len(out.names) == 1 && out.names[0] == logical.CountedRow {
 		counting = true
 	}
 	if counting {
@@ -528,7 +511,7 @@ func (c *compiler) inform(p *pattern, optional bool, proj *ast.Projection, out *
 	} else {
 		counted = nil
 	}
-	if distinct && len(out.aggs) > 0 {
+	if p.distinct && len(out.aggs) > 0 {
 		lengths := p.leastLengths(proj, out)
 		p.measure(lengths, out)
 		counted = map[*ast.Call]bool{}
@@ -549,12 +532,8 @@ func (c *compiler) inform(p *pattern, optional bool, proj *ast.Projection, out *
 	for _, x := range p.reads {
 		p.needed[x.slot] = true
 	}
-	p.distinct, p.counting = distinct, counting
-	p.weighable = len(out.aggs) > 0 && !distinct && !c.serial &&
-		!slices.ContainsFunc(out.aggs, func(a *aggregate) bool { return !a.weighable() })
+	p.computes = len(out.aggs) > 0 && !counting
+	p.counting, p.weighable = p.counting || counting, p.weighable && !c.serial
 }
-
-// countedRow is the name of the column of a subquery whose rows are only counted.
-const countedRow = " row"
 
 func isEntity(k varKind) bool { return k == nodeVar || k == relVar }

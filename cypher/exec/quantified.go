@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"graticule/cypher/ast"
+	"graticule/cypher/internal/logical"
 	"graticule/graph"
 )
 
@@ -51,9 +52,8 @@ func (c *compiler) quantified(p *pattern, q *ast.QuantifiedPath, known map[strin
 		c.fail(q, "UnexpectedSyntax", "A quantified path pattern needs to have at least one relationship.")
 	}
 	var later []ast.Expr // conditions that name what stands behind the repetition
-	where := slices.DeleteFunc(split(q.Path.Where, nil), func(e ast.Expr) bool {
-		names := map[string]bool{}
-		freeVariables(e, names)
+	where := slices.DeleteFunc(logical.Operands(nil, q.Path.Where, ast.OpAnd), func(e ast.Expr) bool {
+		names := logical.Mentions(e)
 		for n := range names {
 			if _, known := c.scope.slots[n]; !known {
 				later = append(later, e)
@@ -101,17 +101,6 @@ func (c *compiler) quantified(p *pattern, q *ast.QuantifiedPath, known map[strin
 	}
 	x.repeat = rep
 	return x
-}
-
-// split parts a condition at its top-level ANDs.
-func split(e ast.Expr, out []ast.Expr) []ast.Expr {
-	if e == nil {
-		return out
-	}
-	if b, ok := e.(*ast.Binary); ok && b.Op == ast.OpAnd {
-		return split(b.Right, split(b.Left, out))
-	}
-	return append(out, e)
 }
 
 // eachRepetition adds conditions on the steps of a repetition that can be told

@@ -15,7 +15,8 @@ const opaque = 0.75
 // query describes the pattern to the planner.
 func (pl *planner) query() *plan.Query {
 	p := pl.p
-	q := &plan.Query{Tables: !pl.r.writes, Joins: !pl.r.writes && p.whole && !p.dynamic, Intersects: !pl.r.writes && !p.mayRepeat()}
+	fixed := pl.fixed()
+	q := &plan.Query{Tables: fixed, Joins: fixed && p.whole && !p.dynamic, Intersects: fixed}
 	pl.watched = nil
 	for i, n := range p.nodes {
 		told := pl.told(n)
@@ -34,6 +35,9 @@ func (pl *planner) query() *plan.Query {
 	}
 	return q
 }
+
+// fixed tells whether what the pattern reads stays as it is for as long as its steps exist.
+func (pl *planner) fixed() bool { return !pl.r.writes || pl.p.stable }
 
 // planNode describes a node: the properties of the pattern and then the seeks
 // are its conditions. The values of parameters are told for some keys.
@@ -138,7 +142,9 @@ func (pl *planner) planRel(x *patternRel) plan.Rel {
 	}
 	out.Pruned = pl.prunable(x, func(i int) bool { return pl.p.preds[i].walk != nil }) && len(pl.p.sharing(x)) == 0
 	out.Read = x.name != "" && (pl.wanted(x.slot) || pl.readsRel(x.slot))
-	out.Counted = [2]bool{pl.onlyCounted(x, action{haveFrom: true}), pl.onlyCounted(x, action{haveTo: true})}
+	if !pl.p.computes {
+		out.Counted = [2]bool{pl.onlyCounted(x, action{haveFrom: true}), pl.onlyCounted(x, action{haveTo: true})}
+	}
 	return out
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"graticule/cypher/ast"
 	"graticule/cypher/fragment"
+	"graticule/cypher/internal/logical"
 	"graticule/graph"
 	"graticule/status"
 )
@@ -32,29 +33,27 @@ type remote struct {
 	skip, limit     eval // may be nil
 }
 
-// part compiles one part of a UNION.
-func (c *compiler) part(part *ast.SingleQuery) *chain {
+// branch compiles one branch of a union.
+func (c *compiler) branch(p *logical.Pipeline) *chain {
 	cut := c.cutting
 	if cut == nil {
-		return c.single(part)
+		return c.pipeline(p)
 	}
-	if f := cut.Parts[part]; f != nil {
-		return c.remote(part, f)
+	if f := cut.Parts[p.Syntax]; f != nil {
+		return c.remote(p, f)
 	}
 	before := len(cut.remotes)
-	ch := c.single(part)
-	if part.Conditional != nil { // a branch that is not taken must not reach its constituent
+	ch := c.pipeline(p)
+	if ch.conditional { // a case that is not taken must not reach its constituent
 		cut.remotes = cut.remotes[:before]
 	}
 	return ch
 }
 
-func (c *compiler) remote(part *ast.SingleQuery, f *fragment.Fragment) *chain {
-	cut, caller := c.cutting, c.cutting.callers[part]
+func (c *compiler) remote(p *logical.Pipeline, f *fragment.Fragment) *chain {
+	cut, caller := c.cutting, c.cutting.callers[p.Syntax]
 	x := &remote{Fragment: f, shape: fragment.Shape{Version: c.version}}
-	if caller != nil {
-		c.scope = importedScope(c.scope, caller, f.Importing)
-	}
+
 	own := c.scope
 	for _, name := range slices.Sorted(maps.Keys(own.slots)) {
 		switch column := caller == nil && !own.outer[name]; {
@@ -65,14 +64,14 @@ func (c *compiler) remote(part *ast.SingleQuery, f *fragment.Fragment) *chain {
 			x.needs = max(x.needs, own.slots[name]+1)
 		}
 	}
-	x.shape.Fed = c.fed || len(x.table) > 0
+	x.shape.Fed = p.Fed || len(x.table) > 0
 	c.selectGraph(x, caller)
 
 	// The constituent compiles the body again. This finds its errors, columns and parameters.
 	c.cutting, c.scope = nil, own
-	body := c.single(part)
+	body := c.pipeline(p)
 	c.cutting = cut
-	x.writes = c.isUpdating(&ast.Query{Parts: []*ast.SingleQuery{part}})
+	x.writes = p.Writes()
 	x.shape.Columns = body.columns
 	for range body.columns {
 		x.results = append(x.results, c.slot())
@@ -80,7 +79,7 @@ func (c *compiler) remote(part *ast.SingleQuery, f *fragment.Fragment) *chain {
 	x.single, x.batched = f.Single(x.shape), f.Batched(x.shape)
 
 	ch := &chain{columns: body.columns, slots: x.results, returns: body.returns}
-	c.add(ch, "Fragment", part, func(r *run, next sink, enough *errEnough) sink {
+	c.add(ch, "Fragment", p.Syntax, func(r *run, next sink, enough *errEnough) sink {
 		if x.shape.Fed {
 			return &fedSink{r: r, x: x, next: next, enough: enough}
 		}
@@ -92,21 +91,6 @@ func (c *compiler) remote(part *ast.SingleQuery, f *fragment.Fragment) *chain {
 	return ch
 }
 
-// importedScope returns what a part of a CALL sees: the names of the scope clause, or those of its own importing WITH.
-func importedScope(given, caller *scope, with *ast.With) *scope {
-	if given.outer != nil {
-		return given
-	}
-	s := newScope()
-	for name, slot := range caller.slots {
-		listed := func(i ast.ReturnItem) bool { return i.Expr.(*ast.Variable).Name == name }
-		if with != nil && (with.Star || slices.ContainsFunc(with.Items, listed)) {
-			s.slots[name], s.kinds[name] = slot, caller.kinds[name]
-		}
-	}
-	return s
-}
-
 // selectGraph compiles USE, which also sees the variables around its CALL that are not imported.
 func (c *compiler) selectGraph(x *remote, caller *scope) {
 	if caller != nil {
@@ -114,8 +98,7 @@ func (c *compiler) selectGraph(x *remote, caller *scope) {
 	}
 	c.scope = c.scope.clone()
 	x.graph = c.graphSelector(x.Graph)
-	names := map[string]bool{}
-	freeVariables(x.Graph.Key, names)
+	names := logical.Mentions(x.Graph.Key)
 	for name := range names {
 		if slot, ok := c.scope.slots[name]; ok {
 			x.needs = max(x.needs, slot+1)

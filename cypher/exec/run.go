@@ -122,6 +122,7 @@ type run struct {
 	waiting   *renewed // keeps rows until they are committed
 
 	ahead      map[*remote]*invocation // what the next run of a fragment takes
+	lookups    map[*lookup]*lookupTable
 	standing   map[*chain]*standing
 	schema     []graph.Index
 	free       []*expander
@@ -143,9 +144,12 @@ type run struct {
 	files      []*spill.File      // for rows that did not fit
 	done       <-chan struct{}    // of ctx
 	profile    map[any]*opProfile // by *op and *operator; nil unless profiling
+	working    *opProfile         // of the step or stage at work, while profiling
+	within     int                // patterns and subqueries of expressions that are being solved
 	nodeArg    [1]graph.NodeID
 	relArg     [1]graph.RelID
 	endsArg    [1]graph.RelEnds
+	degreeArg  [1]int64
 	boolArg    [1]bool
 	valueArg   [1]graph.Value
 	limits     map[*selection]*lengthLimit

@@ -5,6 +5,7 @@ import (
 
 	"graticule/cypher/ast"
 	"graticule/cypher/fn"
+	"graticule/cypher/internal/logical"
 	"graticule/status"
 )
 
@@ -29,7 +30,7 @@ func (s *scope) enclose() {
 func (s *scope) keep(before *scope) {
 	s.outer, s.listed = map[string]bool{}, before.listed
 	for name := range before.outer {
-		if _, hidden := s.slots[name]; !hidden {
+		if slot, hidden := s.slots[name]; !hidden || slot == before.slots[name] {
 			s.slots[name], s.kinds[name], s.outer[name] = before.slots[name], before.kinds[name], true
 		}
 	}
@@ -74,6 +75,7 @@ func (s *scope) names() []string {
 // compiler turns an ast into a plan. Errors are panicked as failure and
 // recovered in Compile.
 type compiler struct {
+	plan      *logical.Statement
 	source    string
 	version   int // of the language
 	functions map[string]*fn.Function
@@ -82,34 +84,31 @@ type compiler struct {
 	width     int // slots used so far
 	writes    bool
 	reads     bool
+	written   logical.Access // by the whole statement
+	constant  bool           // the statement writes, but nothing that the operator at hand reads
 	manages   bool
 	scope     *scope
 	calls     []Call
 	aggs      *[]*aggregate // not nil inside a projection that may aggregate
 	noAgg     string        // why aggregates are not allowed here
 	params    map[string]bool
-	patterns  int              // compiled so far
-	tables    int              // of lists that no row changes
-	keys      int              // properties that are read by name
-	origins   map[int]origin   // of slots that projections have filled
-	alone     bool             // there is a CALL … IN TRANSACTIONS
-	batches   bool             // there is a procedure that commits transactions of its own
-	outermost *ast.SingleQuery // the statement's clauses, when it has one list of them
-	serial    bool             // there is what goes by the order of rows
-	stepwise  bool             // see Library
-	operands  int              // within each other, being compiled for many rows
+	patterns  int            // compiled so far
+	tables    int            // of lists that no row changes
+	keys      int            // properties that are read by name
+	origins   map[int]origin // of slots that projections have filled
+	alone     bool           // there is a CALL … IN TRANSACTIONS
+	batches   bool           // there is a procedure that commits transactions of its own
+	serial    bool           // there is what goes by the order of rows
+	stepwise  bool           // see Library
+	operands  int            // within each other, being compiled for many rows
 	// repeatable: the MATCH at hand allows a relationship more than once.
 	repeatable bool
-	fed        bool           // the clauses at hand begin with many rows (NEXT), not with one
 	projected  map[string]int // texts of expressions a projection has computed, with their slots; for its ORDER BY and WHERE
 
 	userFunctions []string // called so far
-	volatile      int      // calls of random functions compiled so far
 
-	asSet    bool                     // the consumer of the query at hand ignores duplicate rows
-	lists    int                      // of IN, whose lengths plans depend on
-	clauseOf map[*ast.PathPattern]int // numbers the clauses of joined ones; the first has 0
-	labels   map[int][]string         // that earlier patterns asked of the nodes in slots
+	lists  int              // of IN, whose lengths plans depend on
+	labels map[int][]string // that earlier patterns asked of the nodes in slots
 
 	batchClauses int      // IN TRANSACTIONS compiled so far
 	cutting      *cutting // nil unless in the outer scope of a composite database
@@ -161,99 +160,10 @@ func (c *compiler) inner(f func()) {
 	f()
 }
 
-// freeVariables adds the names e reads to into; names bound inside e are left out.
-func freeVariables(e ast.Expr, into map[string]bool) {
-	without := func(names []string, f func(map[string]bool)) {
-		inner := map[string]bool{}
-		f(inner)
-		for n := range inner {
-			if !slices.Contains(names, n) {
-				into[n] = true
-			}
-		}
-	}
-	switch e := e.(type) {
-	case nil:
-	case *ast.Variable:
-		into[e.Name] = true
-	case *ast.ListComprehension:
-		freeVariables(e.List, into)
-		without([]string{e.Variable.Value}, func(in map[string]bool) { freeVariables(e.Where, in); freeVariables(e.Projection, in) })
-	case *ast.Quantifier:
-		freeVariables(e.List, into)
-		without([]string{e.Variable.Value}, func(in map[string]bool) { freeVariables(e.Predicate, in) })
-	case *ast.Reduce:
-		freeVariables(e.Init, into)
-		freeVariables(e.List, into)
-		without([]string{e.Variable.Value, e.Accumulator.Value}, func(in map[string]bool) { freeVariables(e.Expression, in); freeVariables(e.AllPredicate, in) })
-	case *ast.PatternExpr:
-		patternVariables(e.Pattern, into)
-	case *ast.PatternComprehension:
-		patternVariables(e.Pattern, into)
-		freeVariables(e.Where, into)
-		freeVariables(e.Projection, into)
-	case *ast.Subquery:
-		queryVariables(e.Query, into)
-	default:
-		ast.Children(e, func(x ast.Expr) { freeVariables(x, into) })
-	}
-}
-
-// patternVariables adds every name a pattern mentions, bound by it or not.
-func patternVariables(p *ast.PathPattern, into map[string]bool) {
-	patternNames(p, into)
-	p.Expressions(func(e ast.Expr) { freeVariables(e, into) })
-}
-
-// patternNames adds the names of the elements of a pattern.
-func patternNames(p *ast.PathPattern, into map[string]bool) {
-	name := func(n *ast.Name) {
-		if n != nil {
-			into[n.Value] = true
-		}
-	}
-	for _, el := range p.Elements {
-		switch el := el.(type) {
-		case *ast.NodePattern:
-			name(el.Variable)
-		case *ast.RelPattern:
-			name(el.Variable)
-		case *ast.QuantifiedPath:
-			patternNames(el.Path, into)
-		}
-	}
-}
-
-// queryVariables adds the names that a subquery mentions anywhere: an
-// over-estimate of what it reads from outside.
-func queryVariables(q *ast.Query, into map[string]bool) {
-	if q == nil {
-		return
-	}
-	for _, part := range q.Parts {
-		partVariables(part, into)
-	}
-	queryVariables(q.Next, into)
-}
-
-func partVariables(part *ast.SingleQuery, into map[string]bool) {
-	queryVariables(part.Braced, into)
-	for _, b := range part.Conditional {
-		freeVariables(b.Predicate, into)
-		partVariables(b.Query, into)
-	}
-	for _, cl := range part.Clauses {
-		ast.Expressions(cl, func(e ast.Expr) { freeVariables(e, into) })
-		switch cl := cl.(type) {
-		case *ast.Match:
-			for _, p := range cl.Pattern.Parts {
-				patternNames(p, into)
-			}
-		case *ast.CallSubquery:
-			for _, v := range cl.Imports {
-				into[v.Name] = true
-			}
-			queryVariables(cl.Query, into)
-		}
+// newCompiler returns a compiler for the expressions of a plan and for its queries.
+func newCompiler(plan *logical.Statement, version int, lib Library) *compiler {
+	return &compiler{
+		plan: plan, source: plan.Source, version: version, functions: lib.Functions, procs: lib.Procedures,
+		prepare: lib.Prepare, stepwise: lib.Stepwise, scope: newScope(), params: map[string]bool{},
 	}
 }

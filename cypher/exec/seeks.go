@@ -4,7 +4,9 @@ import (
 	"slices"
 
 	"graticule/cypher/ast"
+	"graticule/cypher/internal/logical"
 	"graticule/cypher/plan"
+	"graticule/graph"
 )
 
 // seekKind is how a seek compares.
@@ -21,9 +23,10 @@ const (
 	seekSuffix       = plan.Suffix
 	seekInfix        = plan.Infix
 	seekExists       = plan.Exists
-	seekWithin       = plan.Within // no farther than more from value
-	seekBox          = plan.Box    // in the box from value to more
-	seekEither       = plan.Either // as one of either says
+	seekWithin       = plan.Within   // no farther than more from value
+	seekBox          = plan.Box      // in the box from value to more
+	seekEither       = plan.Either   // as one of either says
+	seekComputed     = plan.Computed // of is equal to value
 )
 
 // The keys of seeks by id(n) and elementId(n); no property is called so.
@@ -70,46 +73,41 @@ type seek struct {
 	kind        seekKind
 	key         string
 	value, more eval
+	of          eval  // of seekComputed: an expression of the entity alone
 	known       known // of value
 	deps        map[int]bool
+	tentative   bool   // its value may fail for a row that has to pass all the same
 	either      []seek // of the branches of a disjunction
 	list        int    // numbers the list of IN from 1, if its length can be measured
 }
 
-func (c *compiler) conjuncts(p *pattern, e ast.Expr) {
-	if e == nil {
-		return
-	}
-	if b, ok := e.(*ast.Binary); ok && b.Op == ast.OpAnd {
-		c.conjuncts(p, b.Left)
-		c.conjuncts(p, b.Right)
-		return
-	}
+// conjunct adds a condition to a pattern.
+func (c *compiler) conjunct(p *pattern, condition logical.Condition) {
+	e := condition.Expr
 	if lit, ok := e.(*ast.Literal); ok && untrue(lit) {
 		c.fail(e, "InvalidArgumentType", "Type mismatch: expected Boolean but was %v", lit.Value.Kind())
 	}
-	pr := predicate{test: c.boolean(e), deps: c.deps(e), text: e.At().Text(c.source)}
+	pr := predicate{test: c.conjunctTest(condition), deps: c.deps(e), text: e.At().Text(c.source)}
 	pr.vector = c.vector(e, pr.test)
-	if c.everyElement(&pr, e); p.whileWalking(&pr) {
+	if join := c.related(e, pr.vector); join != nil {
+		pr.vector = join
+	}
+	if !condition.Tentative {
+		c.everyElement(&pr, e)
+	}
+	if p.whileWalking(&pr) {
 		return
 	}
-	p.noted = p.noted[:0]
+	p.noted, p.tentative = p.noted[:0], condition.Tentative
 	c.seeks(p, e)
+	p.tentative = false
 	p.noteLists()
 	pr.notes = slices.Clone(p.noted)
 	_, pr.labels = e.(*ast.LabelPredicate)
-	pr.searches = ast.Any(e, searches)
+	pr.searches = ast.Any(e, logical.IsSearch)
 	pr.reads = readsOf(e, c.scope.slots, nil)
 	pr.differs, pr.alternatives = differs(e), c.alternatives(p, e)
 	p.preds = append(p.preds, pr)
-}
-
-func searches(e ast.Expr) bool {
-	switch e.(type) {
-	case *ast.Subquery, *ast.PatternExpr, *ast.PatternComprehension:
-		return true
-	}
-	return false
 }
 
 // seeks notes what an index may do for conjunct e.
@@ -125,7 +123,7 @@ func (c *compiler) seeks(p *pattern, e ast.Expr) {
 			if len(x.Args) == 1 && (kind == seekEqual || kind == seekIn) {
 				v, _ = x.Args[0].(*ast.Variable)
 			}
-			switch lowerName(x) {
+			switch logical.FunctionName(x) {
 			case "id":
 				key = keyID
 			case "elementid":
@@ -162,9 +160,9 @@ func (c *compiler) seeks(p *pattern, e ast.Expr) {
 		}
 		for _, n := range p.nodes {
 			if slot, ok := c.scope.slots[v.Name]; ok && n.slot == slot {
-				n.must = append(n.must, mustHave(e.Labels)...)
+				n.must = append(n.must, logical.RequiredLabels(e.Labels)...)
 				if n.anyOf == nil {
-					n.anyOf = someOf(e.Labels)
+					n.anyOf = logical.PossibleLabels(e.Labels)
 				}
 			}
 		}
@@ -177,6 +175,10 @@ func (c *compiler) seeks(p *pattern, e ast.Expr) {
 			if ok {
 				add(e.Operands[i], kinds[0], e.Operands[i+1])
 				add(e.Operands[i+1], kinds[1], e.Operands[i])
+				if op == ast.OpEqual {
+					c.seekComputed(p, e.Operands[i], e.Operands[i+1])
+					c.seekComputed(p, e.Operands[i+1], e.Operands[i])
+				}
 				c.seekNear(p, e.Operands[i], kinds[0], e.Operands[i+1])
 				c.seekNear(p, e.Operands[i+1], kinds[1], e.Operands[i])
 			}
@@ -195,7 +197,7 @@ func (c *compiler) seeks(p *pattern, e ast.Expr) {
 			add(e.Left, seekInfix, e.Right)
 		}
 	case *ast.Call:
-		if lowerName(e) == "point.withinbbox" && len(e.Args) == 3 {
+		if logical.FunctionName(e) == "point.withinbbox" && len(e.Args) == 3 {
 			c.seekSpace(p, seekBox, e.Args[0], e.Args[1], e.Args[2])
 		}
 	case *ast.IsNull:
@@ -207,6 +209,7 @@ func (c *compiler) seeks(p *pattern, e ast.Expr) {
 
 // note hands a seek to the node or the single relationship of a slot.
 func (p *pattern) note(slot int, s seek) {
+	s.tentative = p.tentative
 	p.noted = append(p.noted, noted{slot, s})
 	for _, n := range p.nodes {
 		if n.slot == slot {
@@ -220,10 +223,43 @@ func (p *pattern) note(slot int, s seek) {
 	}
 }
 
+// seekComputed notes that an expression of one entity is equal to a value that other variables give.
+func (c *compiler) seekComputed(p *pattern, of, value ast.Expr) {
+	subject := of
+	if x, ok := of.(*ast.Property); ok {
+		subject = x.Subject
+	}
+	if _, plain := subject.(*ast.Variable); plain || argumentOf(of, "id") != nil || argumentOf(of, "elementid") != nil {
+		return
+	}
+	own, deps := c.deps(of), c.deps(value)
+	if len(own) != 1 || len(deps) == 0 {
+		return
+	}
+	for _, e := range []ast.Expr{of, value} {
+		if ast.Any(e, logical.IsSearch) || c.plan.Volatile(e) {
+			return
+		}
+	}
+	for slot := range own {
+		if !deps[slot] {
+			p.note(slot, seek{kind: seekComputed, key: plan.KeyComputed, of: c.expr(of), value: c.expr(value), deps: deps})
+		}
+	}
+}
+
+// keyOf returns what an equality compares of the entity in a slot.
+func (s *seek) keyOf(r *run, f frame, slot int) (graph.Value, error) {
+	if s.of != nil {
+		return s.of(r, f)
+	}
+	return r.property(f[slot], s.key)
+}
+
 // seekNear notes point.distance(v.key, centre) < limit.
 func (c *compiler) seekNear(p *pattern, e ast.Expr, kind seekKind, limit ast.Expr) {
 	call, ok := e.(*ast.Call)
-	if !ok || lowerName(call) != "point.distance" || len(call.Args) != 2 || kind != seekLess && kind != seekLessEqual {
+	if !ok || logical.FunctionName(call) != "point.distance" || len(call.Args) != 2 || kind != seekLess && kind != seekLessEqual {
 		return
 	}
 	c.seekSpace(p, seekWithin, call.Args[0], call.Args[1], limit)

@@ -1,12 +1,14 @@
 package exec
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"strconv"
 
 	"graticule/cypher/ast"
 	"graticule/cypher/fn"
+	"graticule/cypher/internal/logical"
 	"graticule/graph"
 	"graticule/status"
 )
@@ -138,7 +140,7 @@ func (c *compiler) selected(p *pattern, part *ast.PathPattern, known map[string]
 		visible[n] = true
 	}
 	sel := &selection{groups: part.Selector.Groups || part.Selector.Kind == "ALL SHORTEST", count: constant(graph.Int(1))}
-	sel.inner = c.patternIn([]*ast.PathPattern{&inner}, nil, visible)
+	sel.inner = c.patternIn([]logical.Part{{PathPattern: &inner}}, nil, visible)
 	if part.Variable != nil && part.Variable != inner.Variable { // p = SHORTEST (q = …): two names of one path
 		whole := sel.inner.paths[len(sel.inner.paths)-1]
 		whole.slot = c.pathVariable(part)
@@ -168,52 +170,38 @@ func (c *compiler) selected(p *pattern, part *ast.PathPattern, known map[string]
 	p.rels = append(p.rels, x)
 }
 
-type selectedPath struct {
-	length int
-	values []graph.Value
-}
-
 // expandSelection solves the path between two solved ends and keeps what the selector asks for.
 func (x *patternRel) expandSelection(earlier []*patternRel) stepBuilder {
 	sel := x.selection
 	return func(r *run, next push) push {
-		var found []selectedPath
-		held, groups, wanted := int64(0), int64(0), int64(0)
-		length := int64(-1) // of the paths that are taken; -1: any
+		groups, wanted := int64(0), int64(0)
+		length, last := int64(-1), int64(-1) // of the paths that are taken, -1: any; of the one before
 		limit := r.limit(sel)
-		take := func(f frame) error {
-			path := selectedPath{values: make([]graph.Value, len(sel.slots))}
-			for i, s := range sel.slots {
-				path.values[i] = f[s]
-			}
+		take := func(f frame) error { // paths come by their length, so each can be handed on at once
+			var rels []graph.Value
 			for _, s := range sel.rels {
-				rels := []graph.Value{f[s]}
 				if f[s].Kind() == graph.KindList {
-					rels = f[s].AsList()
+					rels = append(rels, f[s].AsList()...)
+				} else {
+					rels = append(rels, f[s])
 				}
-				for _, v := range rels {
-					if usedBy(earlier, f, v.RelID()) {
-						return nil
-					}
-				}
-				path.length += len(rels)
 			}
-			if length >= 0 && int64(path.length) != length {
-				limit.cut = limit.cut || int64(path.length) > length
+			if slices.ContainsFunc(rels, func(v graph.Value) bool { return usedBy(earlier, f, v.RelID()) }) {
 				return nil
 			}
-			n := frameSize(path.values, nil) + 64
-			if err := r.grow(n); err != nil {
-				return err
+			n := int64(len(rels))
+			if length >= 0 && n != length {
+				limit.cut = limit.cut || n > length
+				return nil
 			}
-			if len(found) == 0 || !sel.groups || found[len(found)-1].length != path.length {
+			if !sel.groups || n != last {
 				groups++
 			}
-			found, held = append(found, path), held+n
-			if groups >= wanted && !sel.groups {
-				return errFound
+			f[x.slot], last = graph.List(rels), n
+			if err := cmp.Or(next(f), r.alive()); err != nil || groups < wanted || sel.groups {
+				return err
 			}
-			return nil
+			return errFound
 		}
 		enough := func() bool { return groups >= wanted }
 		all := sel.inner.build(r, take, nil)
@@ -267,29 +255,9 @@ func (x *patternRel) expandSelection(earlier []*patternRel) stepBuilder {
 			if k.Kind() != graph.KindInt || k.AsInt() < 1 {
 				return status.New(status.ArgumentError, "50N42", "The path count needs to be greater than 0, got %s.", fn.ToText(k))
 			}
-			found, held, groups, wanted, length = found[:0], 0, 0, k.AsInt(), -1
-			if err := search(f); err != nil && err != errFound {
+			groups, wanted, length, last = 0, k.AsInt(), -1, -1
+			if err := search(f); err != errFound {
 				return err
-			}
-			paths, mine := found, held
-			found = nil // a later row makes its own
-			defer r.shrink(mine)
-			for _, p := range paths {
-				for j, s := range sel.slots {
-					f[s] = p.values[j]
-				}
-				var rels []graph.Value
-				for _, s := range sel.rels {
-					if f[s].Kind() == graph.KindList {
-						rels = append(rels, f[s].AsList()...)
-					} else {
-						rels = append(rels, f[s])
-					}
-				}
-				f[x.slot] = graph.List(rels)
-				if err := next(f); err != nil {
-					return err
-				}
 			}
 			return nil
 		}

@@ -18,12 +18,13 @@ type statistics struct {
 	nodes   map[string]int64
 	rels    map[string]int64
 	degrees map[string]float64
+	samples map[string][]graph.NodeID // by label
 }
 
 var _ plan.Statistics = (*statistics)(nil)
 
 func newStatistics(r *run) *statistics {
-	return &statistics{&planning{r}, map[string]int64{}, map[string]int64{}, map[string]float64{}}
+	return &statistics{&planning{r}, map[string]int64{}, map[string]int64{}, map[string]float64{}, nil}
 }
 
 func (s *statistics) Nodes(label string) float64 { return asked(s.nodes, label, s.r.nodesOf) }
@@ -79,6 +80,51 @@ func (s *statistics) Degree(label string, dir graph.Direction, types []string) f
 	}
 	s.degrees[key] = d
 	return d
+}
+
+// A sample of degrees has about sampledNodes, spread over the first sampledAmong of their label.
+const (
+	sampledNodes = 256
+	sampledAmong = 1 << 16
+)
+
+// Degrees implements plan.Sampler, in a transaction that only reads: in another the sample would count as read.
+func (s *statistics) Degrees(label string, dir graph.Direction, types []string) []float64 {
+	id, known := s.r.graph.Label(label)
+	ids, exist := s.r.types(types)
+	count, reads := s.r.graph.FixedNodes(id)
+	if !known || !exist || !reads {
+		return nil
+	}
+	if s.samples == nil {
+		s.samples = map[string][]graph.NodeID{}
+	}
+	if s.samples[label] == nil {
+		s.samples[label] = sampleOf(s.r.graph.ScanLabel(id), int(min(count, sampledAmong)))
+	}
+	degrees := make([]int64, len(s.samples[label]))
+	if s.r.graph.Degree(s.samples[label], dir, ids, degrees) != nil {
+		return nil
+	}
+	out := make([]float64, len(degrees))
+	for i, d := range degrees {
+		out[i] = float64(d)
+	}
+	return out
+}
+
+// sampleOf takes nodes at equal distances among the first ones of a cursor. An error ends it; the run will meet that too.
+func sampleOf(c graph.NodeCursor, among int) (sample []graph.NodeID) {
+	defer c.Close()
+	stride := make([]graph.NodeID, max(1, among/sampledNodes)|1) // odd, so as not to follow a period of the data
+	for seen := 0; seen < among; seen += len(stride) {
+		n, err := c.Next(stride)
+		if err != nil || n == 0 {
+			break
+		}
+		sample = append(sample, stride[n/2])
+	}
+	return sample
 }
 
 func (s *statistics) Indexes() []graph.Index { return s.r.indexes() }

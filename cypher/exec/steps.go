@@ -2,8 +2,6 @@ package exec
 
 import (
 	"slices"
-	"strconv"
-	"strings"
 
 	"graticule/cypher/fn"
 	"graticule/graph"
@@ -17,15 +15,17 @@ type stepBuilder func(r *run, next push) push
 
 // op is one step of a planned pattern.
 type op struct {
-	name    string // as Neo4j names the operator
-	details string
-	rows    float64 // expected
-	build   stepBuilder
-	many    source       // the same in chunks; nil when it cannot
-	sift    sieve        // of a filter, for chunks
-	side    *patternJoin // of a join
+	name     string // as Neo4j names the operator
+	details  string
+	rows     float64 // expected
+	build    stepBuilder
+	many     source       // the same in chunks; nil when it cannot
+	sift     sieve        // of a filter, for chunks
+	side     *patternJoin // of a join
+	reversal *reversal    // of the first step of a chain between solved nodes
 
-	absorb func(r *run, next push) take // the step for chunks that come in; nil when it takes rows only
+	through func(r *run, next take) take // the step from chunks to chunks; nil when it cannot
+	absorb  func(r *run, next push) take // the step for chunks that come in; nil when it takes rows only
 }
 
 // instance is a pattern built once for a run and used for many rows, each with its own emit.
@@ -81,7 +81,9 @@ func (p *pattern) count(r *run, f frame, one bool) (int64, error) {
 func (in *instance) solve(r *run, f frame, emit push) error {
 	saved, weight := in.emit, r.weight
 	in.emit, r.weight = emit, 1
+	r.within++
 	err := in.run(f)
+	r.within--
 	in.emit, r.weight = saved, weight
 	return err
 }
@@ -99,8 +101,15 @@ func (r *run) solver(ops []op, emit push, many take) push {
 
 // link links steps in front of emit.
 func (r *run) link(ops []op, emit push, many take) push {
+	var behind []push // what follows each step, where a reversal needs that
+	if slices.ContainsFunc(ops, func(o op) bool { return o.reversal != nil }) {
+		behind = make([]push, len(ops))
+	}
 	for i := len(ops) - 1; i >= 0; i-- {
 		o := &ops[i]
+		if behind != nil {
+			behind[i] = emit
+		}
 		row := r.counted(o, o.build(r, r.produced(o, emit)))
 		switch {
 		case r.writes || r.profile != nil:
@@ -112,12 +121,19 @@ func (r *run) link(ops []op, emit push, many take) push {
 				many = r.byRow(emit)
 			}
 			many = r.sieved(o.sift, many)
+		case o.through != nil && o.reversal == nil && many != nil:
+			if o.many != nil {
+				row = o.many(r, many)
+			}
+			many = o.through(r, many)
 		case o.many != nil && many != nil:
 			row, many = o.many(r, many), nil
 		default:
 			many = nil
 		}
-		emit = row
+		if emit = row; o.reversal != nil {
+			emit = o.reversal.link(r, row, behind[i+o.reversal.replaces-1])
+		}
 	}
 	return emit
 }
@@ -240,6 +256,7 @@ func (r *run) each(c graph.NodeCursor, slot int, f frame, next push) error {
 		if err := r.check(); err != nil {
 			return err
 		}
+		r.charge(k)
 		for _, id := range buf[:k] {
 			f[slot] = graph.NodeRef(id)
 			if err := next(f); err != nil {
@@ -347,7 +364,7 @@ func (n *patternNode) findIn(s seek) stepBuilder {
 		check := n.check(false)(r, next)
 		return func(f frame) error {
 			v, err := s.value(r, f)
-			if v = fn.BytesAsList(v); err != nil || v.Kind() != graph.KindList {
+			if err != nil || v.IsNull() {
 				return err
 			}
 			labels, ok := r.labels(n.must)
@@ -357,7 +374,7 @@ func (n *patternNode) findIn(s seek) stepBuilder {
 			}
 			seen := map[graph.NodeID]bool{}
 			var found []graph.NodeID
-			for _, x := range v.AsList() {
+			for _, x := range fn.ListOf(v) {
 				if found, err = r.graph.FindNodes(labels, []graph.KeyID{key}, []graph.Value{x}, found[:0]); err != nil {
 					return err
 				}
@@ -385,49 +402,19 @@ func (n *patternNode) seekRange(u indexUse) stepBuilder {
 }
 
 // findID solves a node by id(n) or elementId(n).
-func (n *patternNode) findID(s seek, element bool) stepBuilder {
+func (n *patternNode) findID(s seek) stepBuilder {
 	return func(r *run, next push) push {
 		check := n.check(false)(r, next)
 		return func(f frame) error {
-			v, err := s.value(r, f)
-			if err != nil {
-				return err
-			}
-			values := []graph.Value{v}
-			if s.kind == seekIn {
-				if v = fn.BytesAsList(v); v.Kind() != graph.KindList {
-					return nil
-				}
-				values = v.AsList()
-			}
-			seen := map[graph.NodeID]bool{}
-			for _, v := range values {
-				var id uint64
-				switch {
-				case element && v.Kind() == graph.KindString:
-					text := v.AsString()
-					if id, err = strconv.ParseUint(text[strings.LastIndexByte(text, ':')+1:], 10, 64); err != nil {
-						continue
-					}
-				case !element && v.Kind() == graph.KindInt && v.AsInt() >= 0:
-					id = uint64(v.AsInt())
-				default:
-					continue
-				}
-				r.nodeArg[0] = graph.NodeID(id)
-				if err := r.graph.NodesExist(r.nodeArg[:], r.boolArg[:]); err != nil {
-					return err
-				}
-				if !r.boolArg[0] || seen[graph.NodeID(id)] {
-					continue
-				}
-				seen[graph.NodeID(id)] = true
-				f[n.slot] = graph.NodeRef(graph.NodeID(id))
-				if err := check(f); err != nil {
-					return err
+			ids, err := s.soughtIDs(r, f)
+			for i := 0; i < len(ids) && err == nil; i++ {
+				r.nodeArg[0] = graph.NodeID(ids[i])
+				if err = r.graph.NodesExist(r.nodeArg[:], r.boolArg[:]); err == nil && r.boolArg[0] {
+					f[n.slot] = graph.NodeRef(graph.NodeID(ids[i]))
+					err = check(f)
 				}
 			}
-			return nil
+			return err
 		}
 	}
 }

@@ -4,33 +4,15 @@ import (
 	"slices"
 
 	"graticule/cypher/ast"
+	"graticule/cypher/internal/logical"
 	"graticule/graph"
 )
 
-func (c *compiler) callSubquery(cl *ast.CallSubquery) (*queryPlan, stage) {
-	outer := c.scope
-	inner := newScope()
-	imports := map[string]bool{}
-	for _, v := range cl.Imports {
-		imports[v.Name] = true
-	}
-	if !cl.Scoped && len(cl.Query.Parts) > 0 && len(cl.Query.Parts[0].Clauses) > 0 {
-		if w, ok := cl.Query.Parts[0].Clauses[0].(*ast.With); ok {
-			for _, i := range w.Items {
-				if v, ok := i.Expr.(*ast.Variable); ok {
-					imports[v.Name] = true
-				}
-			}
-			if w.Star {
-				for n := range outer.slots {
-					imports[n] = true
-				}
-			}
-		}
-	}
-	for n, s := range outer.slots {
-		if imports[n] || cl.ImportAll {
-			inner.slots[n], inner.kinds[n] = s, outer.kinds[n]
+func (c *compiler) callSubquery(cl *logical.Apply) (*queryPlan, stage) {
+	outer, inner := c.scope, newScope()
+	for name, slot := range outer.slots {
+		if slices.ContainsFunc(cl.Body.Branches, func(p *logical.Pipeline) bool { return p.Scope.Has(name) }) {
+			inner.slots[name], inner.kinds[name] = slot, outer.kinds[name]
 		}
 	}
 	for i := range cl.Imports {
@@ -81,12 +63,14 @@ func (c *compiler) callSubquery(cl *ast.CallSubquery) (*queryPlan, stage) {
 func (c *compiler) subqueryExpr(e *ast.Subquery) eval {
 	saved, savedAggs := c.scope, c.aggs
 	c.scope, c.aggs = saved.clone(), nil
-	wrote := c.writes
-	c.writes = false
-	plan := c.subqueryPlan(e)
-	if c.writes {
+	body := c.plan.Subquery(e, logical.Scope{})
+	if body.Writes() {
 		c.fail(e, "InvalidClauseComposition", "An %s Expression cannot contain any updating clauses", e.Kind)
 	}
+	wrote := c.writes
+	c.scope.enclose()
+	c.scope.listed, c.writes = true, false
+	plan := c.query(body, false)
 	c.scope, c.aggs, c.writes = saved, savedAggs, wrote
 	kind := e.Kind
 	counted := plan.countedPattern()
@@ -94,13 +78,15 @@ func (c *compiler) subqueryExpr(e *ast.Subquery) eval {
 		counted.once = true
 	}
 	return func(r *run, f frame) (graph.Value, error) {
-		if counted != nil && r.profile == nil {
+		if counted != nil {
 			n, err := counted.count(r, f, kind == "EXISTS")
 			if kind == "EXISTS" {
 				return graph.Bool(n > 0), err
 			}
 			return graph.Int(n), err
 		}
+		r.within++
+		defer func() { r.within-- }()
 		items := building{r: r}
 		n := int64(0)
 		stop := &errEnough{}
@@ -130,36 +116,13 @@ func (c *compiler) subqueryExpr(e *ast.Subquery) eval {
 // countedPattern gives the pattern whose solutions are the rows of q, nil when q
 // is more than one MATCH.
 func (q *queryPlan) countedPattern() *pattern {
-	if q.next != nil || len(q.chains) != 1 || len(q.chains[0].stages) != 2 || !slices.Equal(q.columns, []string{countedRow}) {
+	if q.next != nil || len(q.chains) != 1 || len(q.chains[0].stages) != 2 || !slices.Equal(q.columns, []string{logical.CountedRow}) {
 		return nil
 	}
 	if match := q.chains[0].stages[0]; match.name == "" {
 		return match.pattern
 	}
 	return nil
-}
-
-// subqueryPlan compiles the body; one that does not return gets its rows counted as they are.
-func (c *compiler) subqueryPlan(e *ast.Subquery) *queryPlan {
-	q := *e.Query
-	q.Parts = nil
-	for _, part := range e.Query.Parts {
-		p := *part
-		if n := len(p.Clauses); n > 0 {
-			if _, ok := p.Clauses[n-1].(*ast.Return); !ok {
-				one := &ast.Literal{Span: p.Span, Value: graph.Int(1)}
-				p.Clauses = append(append([]ast.Clause(nil), p.Clauses...), &ast.Return{Span: p.Span, Projection: ast.Projection{Items: []ast.ReturnItem{{Span: p.Span, Expr: one, Alias: &ast.Name{Value: countedRow}}}}})
-			}
-		}
-		q.Parts = append(q.Parts, &p)
-	}
-	saved := c.scope
-	c.scope = saved.clone()
-	c.scope.enclose()
-	c.scope.listed, c.asSet = true, e.Kind == "EXISTS"
-	plan := c.query(&q)
-	c.scope = saved
-	return plan
 }
 
 // patternPredicate is a pattern as a predicate: true when there is a match.
@@ -187,7 +150,7 @@ func (c *compiler) patternPredicate(e *ast.PatternExpr) eval {
 	if part.Shortest != "" {
 		part.Variable = &ast.Name{Span: part.Span, Value: " path"}
 	}
-	p := c.pattern([]*ast.PathPattern{&part}, nil)
+	p := c.onePath(&part, nil)
 	if part.Shortest != "" {
 		path = c.scope.slots[" path"]
 	} else {
@@ -232,7 +195,7 @@ func (c *compiler) patternComprehension(e *ast.PatternComprehension) eval {
 	c.scope = saved.clone()
 	part := *e.Pattern
 	part.Variable = e.Variable
-	p := c.pattern([]*ast.PathPattern{&part}, e.Where)
+	p := c.onePath(&part, e.Where)
 	value := c.expr(e.Projection)
 	return func(r *run, f frame) (graph.Value, error) {
 		row := f

@@ -1,12 +1,6 @@
 package exec
 
-import (
-	"slices"
-	"strings"
-
-	"graticule/cypher/ast"
-	"graticule/graph"
-)
+import "graticule/graph"
 
 // TailRetrier is implemented by a Host that can retry a tail: the updating clauses after the last clause that commits
 // transactions of its own. The whole statement cannot run again, because those commits stay.
@@ -14,21 +8,6 @@ type TailRetrier interface {
 	// BeginTail returns what to call after each attempt, with its error and before any of its rows is sent. If the
 	// attempt cannot commit, retry discards its writes and returns true; Renew then begins the next one.
 	BeginTail() (retry func(err error) bool)
-}
-
-// isTail reports whether clauses update the graph without committing transactions of their own.
-func (c *compiler) isTail(clauses []ast.Clause) bool {
-	commits := slices.ContainsFunc(clauses, func(cl ast.Clause) bool {
-		switch cl := cl.(type) {
-		case *ast.CallSubquery:
-			return cl.Transactions != nil
-		case *ast.CallProcedure:
-			p := c.procs[strings.ToLower(cl.Name.Value)]
-			return p != nil && p.Batches
-		}
-		return false
-	})
-	return !commits && c.isUpdating(&ast.Query{Parts: []*ast.SingleQuery{{Clauses: clauses}}})
 }
 
 // heldRows keeps the output of an attempt.

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"graticule/cypher/ast"
-	"graticule/cypher/fn"
 	"graticule/graph"
 	"graticule/status"
 )
@@ -70,65 +69,6 @@ func nestedBatches(what string) error {
 	return status.New(status.TransactionStartFailed, "42N58", "%s cannot run within 'CALL { ... } IN TRANSACTIONS'.", what)
 }
 
-// reported names the variable of REPORT STATUS.
-func reported(t *ast.InTransactions) []string {
-	if t.Status == nil {
-		return nil
-	}
-	return []string{t.Status.Value}
-}
-
-// yielded names the variables of a call.
-func yielded(cl *ast.CallProcedure) []string {
-	names := make([]string, len(cl.Yield))
-	for i, y := range cl.Yield {
-		names[i] = y.Column.Value
-		if y.Alias != nil {
-			names[i] = y.Alias.Value
-		}
-	}
-	return names
-}
-
-// seesGraph tells whether the clauses after one that commits transactions of its
-// own may look at the graph or change it. Only the variables named plain are known
-// to be no entities.
-func (c *compiler) seesGraph(tail []ast.Clause, plain ...string) bool {
-	looks := func(e ast.Expr) bool {
-		return ast.Any(e, func(e ast.Expr) bool {
-			switch e := e.(type) {
-			case *ast.Variable:
-				return !slices.Contains(plain, e.Name)
-			case *ast.Call:
-				return c.reach(e) > fn.Given
-			case *ast.Subquery, *ast.PatternExpr, *ast.PatternComprehension:
-				return true
-			}
-			return false
-		})
-	}
-	for _, cl := range tail {
-		var p *ast.Projection
-		switch cl := cl.(type) {
-		case *ast.With:
-			p = &cl.Projection
-			if looks(cl.Where) {
-				return true
-			}
-		case *ast.Return:
-			p = &cl.Projection
-		case *ast.Finish:
-			continue
-		default:
-			return true
-		}
-		if p.Star || len(p.OrderBy) > 0 || slices.ContainsFunc(p.Items, func(i ast.ReturnItem) bool { return looks(i.Expr) }) {
-			return true
-		}
-	}
-	return false
-}
-
 // renewed keeps all rows until their batches are committed. What follows is built
 // then, over a graph that holds what they wrote.
 type renewed struct {
@@ -164,7 +104,7 @@ func (s *renewed) renew(last sink) error {
 		return err
 	}
 	r.graph, r.env.Graph = g, g
-	r.schema, r.free, r.instances, r.keys, r.plans = nil, nil, nil, nil, nil
+	r.schema, r.free, r.instances, r.keys, r.plans, r.lookups = nil, nil, nil, nil, nil, nil
 	s.next = s.rest(last)
 	return nil
 }

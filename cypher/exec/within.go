@@ -3,6 +3,7 @@ package exec
 import (
 	"graticule/cypher/ast"
 	"graticule/cypher/fn"
+	"graticule/cypher/internal/logical"
 	"graticule/graph"
 	"graticule/status"
 )
@@ -23,7 +24,7 @@ func (r *run) procedureContext() *ProcedureContext {
 
 // reach tells how much of the graph a function reads.
 func (c *compiler) reach(e *ast.Call) fn.Reach {
-	if f := c.functions[lowerName(e)]; f != nil {
+	if f := c.functions[logical.FunctionName(e)]; f != nil {
 		return f.Reach
 	}
 	return fn.Given

@@ -3,6 +3,7 @@ package exec
 import (
 	"graticule/cypher/ast"
 	"graticule/cypher/fn"
+	"graticule/cypher/internal/logical"
 	"graticule/graph"
 	"graticule/status"
 )
@@ -318,20 +319,13 @@ func (c *compiler) remove(cl *ast.Remove) func(r *run, f frame) error {
 	}
 }
 
-func (c *compiler) foreach(cl *ast.Foreach) func(r *run, f frame) error {
+func (c *compiler) foreach(cl *logical.Foreach) func(r *run, f frame) error {
 	elements := c.elementsOf(cl.List)
 	var slot int
 	var ch *chain
 	c.inner(func() {
 		slot = c.bind(cl.Variable.Value, anyVar)
-		for _, x := range cl.Clauses {
-			switch x.(type) {
-			case *ast.Create, *ast.Merge, *ast.Set, *ast.Remove, *ast.Delete, *ast.Foreach:
-			default:
-				c.fail(x, "InvalidClauseComposition", "Invalid use of a reading clause inside FOREACH")
-			}
-		}
-		ch = c.clauses(&ast.SingleQuery{Span: cl.Span, Clauses: cl.Clauses})
+		ch = c.pipeline(cl.Body)
 	})
 	return func(r *run, f frame) error {
 		l, err := elements(r, f)
@@ -362,7 +356,7 @@ func (c *compiler) merge(cl *ast.Merge) stage {
 	c.scope = made
 	create := c.creation([]*ast.PathPattern{cl.Path}, true)
 	c.scope = before.clone()
-	p := c.pattern([]*ast.PathPattern{cl.Path}, nil)
+	p := c.onePath(cl.Path, nil)
 	var take [][2]int
 	for name, slot := range c.scope.slots {
 		if _, old := before.slots[name]; !old {

@@ -111,13 +111,28 @@ func (c *Context) Add(a, b graph.Value) (graph.Value, error) {
 	case x == graph.KindBytes || y == graph.KindBytes:
 		return c.Add(BytesAsList(a), BytesAsList(b))
 	case x == graph.KindList && y == graph.KindList:
-		return graph.List(c.append(c.clone(a.AsList(), len(b.AsList())), b.AsList())), nil
+		return c.extend(a.AsList(), b.AsList()...), nil
 	case x == graph.KindList && y != graph.KindNull:
-		return graph.List(append(c.clone(a.AsList(), 1), b)), nil
+		return c.extend(a.AsList(), b), nil
 	case y == graph.KindList && x != graph.KindNull:
 		return graph.List(c.append(append(make([]graph.Value, 0, len(b.AsList())+1), a), b.AsList())), nil
 	}
 	return sumOf(a, b)
+}
+
+// extend returns a list with more elements. The one that it made last grows in place, so that adding to a list again and
+// again does not copy it each time. The shorter lists that share its beginning do not change by that.
+func (c *Context) extend(list []graph.Value, more ...graph.Value) graph.Value {
+	switch again := len(list) > 0 && len(list) == len(c.extended) && &list[0] == &c.extended[0]; {
+	case !again:
+		list = c.clone(list, len(more))
+	case len(list)+len(more) > cap(c.extended):
+		list = c.clone(list, len(more)+len(list)/4)
+	default:
+		list = c.extended
+	}
+	c.extended = c.append(list, more)
+	return graph.List(c.extended)
 }
 
 // sumOf is + of numbers, texts and temporals.

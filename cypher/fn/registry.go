@@ -28,7 +28,8 @@ type Context struct {
 	Alive       func() error            // fails when the statement was ended; may be nil
 	Done        <-chan struct{}         // closed when the statement was ended; may be nil
 
-	work int // since the last look at whether the statement goes on
+	extended []graph.Value // the list that + made last, with its room to grow
+	work     int           // since the last look at whether the statement goes on
 }
 
 func (c *Context) room(bytes int64) error {

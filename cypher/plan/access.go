@@ -67,7 +67,7 @@ func (p *planner) access(i int, s set, rows float64) Access {
 func (p *planner) accessNow(i int, s set, rows float64) Access {
 	n, f := &p.q.Nodes[i], &p.nodes[i]
 	best := p.found(i, func(c *Condition) bool { return s.hasAll(c.Deps) })
-	joins := slices.IndexFunc(n.Conditions, func(c Condition) bool { return c.Kind == Equal && len(c.Deps) > 0 && s.hasAll(c.Deps) })
+	joins := joinCondition(n.Conditions, s)
 	if best.Kind == SeekID || best.Kind == IndexSeek || joins < 0 || rows <= tableRows || !p.q.Tables || f.hinted {
 		return best
 	}
@@ -77,6 +77,13 @@ func (p *planner) accessNow(i int, s set, rows float64) Access {
 		return best
 	}
 	return Access{Kind: Table, Conditions: []int{joins}, Rows: max(1, source.Rows*Equal.Selectivity()), Cost: callCost, Once: source.Cost, Source: &source}
+}
+
+// joinCondition finds an equality with a value that the solved elements give, or returns -1.
+func joinCondition(conditions []Condition, s set) int {
+	return slices.IndexFunc(conditions, func(c Condition) bool {
+		return (c.Kind == Equal || c.Kind == Computed) && len(c.Deps) > 0 && s.hasAll(c.Deps)
+	})
 }
 
 // found picks the cheapest way to node i by the conditions that are ready, for each
@@ -242,6 +249,15 @@ func (p *planner) relAccess(x *Rel, size float64, s set) Access {
 	if x.Read {
 		best.Cost = passCost * size
 	}
+	for k, c := range x.Conditions {
+		if (c.Key == KeyID || c.Key == KeyElementID) && s.hasAll(c.Deps) {
+			ids := float64(max(1, c.Length))
+			return Access{Kind: SeekID, Conditions: []int{k}, Rows: ids, Cost: ids}
+		}
+	}
+	if k := joinCondition(x.Conditions, s); k >= 0 && p.q.Tables {
+		best = Access{Kind: Table, Conditions: []int{k}, Rows: size * Equal.Selectivity(), Cost: callCost, Once: size}
+	}
 	if len(x.Types) != 1 {
 		return best
 	}
@@ -265,7 +281,7 @@ func (p *planner) relAccess(x *Rel, size float64, s set) Access {
 		if x.Direction == graph.Both && hits < size {
 			hits *= 2
 		}
-		if hits = min(max(hits, 0.5), size); best.Kind == Scan || hits < best.Rows {
+		if hits = min(max(hits, 0.5), size); best.Kind == Scan || best.Kind == Table || hits < best.Rows {
 			best = Access{Kind: kind, Index: *index, Conditions: bounds, Rows: hits, Cost: seekCost * hits}
 		}
 	}

@@ -14,6 +14,8 @@
 // of usual size are searched exhaustively; of larger ones only the cheapest sets
 // of each size are kept, so that the work has a bound.
 //
+// A costly plan is made again with samples of how degrees differ between nodes (skew.go).
+//
 // The package is pure: it does no I/O, keeps nothing between calls and starts no
 // goroutine. It must not import anything but graph.
 package plan

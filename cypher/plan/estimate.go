@@ -17,12 +17,13 @@ type planner struct {
 	bound   set
 	nodes   []nodeFacts
 	rels    []relFacts
-	preds   []float64 // selectivities
-	reads   [][]int   // for each element, the predicates that need it
-	best    float64   // cost of the cheapest plan so far: dearer sets are dropped
-	weighed int       // steps looked at by the search
-	pairs   int       // of sets, looked at for a join
-	legs    [][]int   // memory of intersections
+	preds   []float64  // selectivities
+	reads   [][]int    // for each element, the predicates that need it
+	best    float64    // cost of the cheapest plan so far: dearer sets are dropped
+	weighed int        // steps looked at by the search
+	pairs   int        // of sets, looked at for a join
+	skews   []nodeSkew // nil: degrees are taken to be even
+	legs    [][]int    // memory of intersections
 }
 
 // nodeFacts are what is expected of one node.
@@ -356,7 +357,7 @@ func (p *planner) relFacts(x *Rel) relFacts {
 			conditions *= x.Conditions[i].Kind.Selectivity()
 		}
 	}
-	if u := p.relAccess(x, f.size, newSet(p.size)); u.Kind == IndexSeek {
+	if u := p.relAccess(x, f.size, newSet(p.size)); u.Kind == IndexSeek || u.Kind == SeekID {
 		conditions = min(conditions, u.Rows/max(1, f.size))
 	}
 	if x.Variable {
@@ -441,7 +442,8 @@ func (p *planner) grown(s, t set) float64 {
 func (p *planner) fresh(e int, s, t set) float64 {
 	factor := 1.0
 	if e >= len(p.nodes) {
-		factor = p.rels[e-len(p.nodes)].factor
+		x := &p.q.Rels[e-len(p.nodes)]
+		factor = p.rels[e-len(p.nodes)].factor * p.skew(x.From, e, s, t) * p.skew(x.To, e, s, t)
 	} else if n := &p.nodes[e]; !p.q.Nodes[e].Bound {
 		factor = max(n.count, 0.1) * n.share
 	}

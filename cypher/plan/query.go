@@ -96,7 +96,8 @@ type Side struct {
 type Kind uint8
 
 // The kinds of conditions. Within is: no farther than a distance from a point;
-// Box is: between two points. Either is a disjunction of other conditions.
+// Box is: between two points. Either is a disjunction of other conditions. Computed is an equality of
+// a value with an expression of the element, which only a table can answer.
 const (
 	Equal Kind = iota
 	In
@@ -111,14 +112,16 @@ const (
 	Within
 	Box
 	Either
+	Computed
 )
 
 // The keys of conditions on id(n) and elementId(n), and of a disjunction of
-// conditions on several keys; no property is called so.
+// conditions on several keys, and of a Computed one; no property is called so.
 const (
 	KeyID        = "\x00id"
 	KeyElementID = "\x00elementId"
 	KeyEither    = "\x00either"
+	KeyComputed  = "\x00computed"
 )
 
 // Serves tells whether an index of one property can answer a condition.
@@ -140,7 +143,7 @@ func Serves(t graph.IndexType, k Kind) bool {
 // Selectivity gives the share of entities that meet a condition, without statistics.
 func (k Kind) Selectivity() float64 {
 	switch k {
-	case Equal, Prefix, Suffix, Infix, Within, Box:
+	case Equal, Computed, Prefix, Suffix, Infix, Within, Box:
 		return 0.1
 	case In:
 		return 0.2

@@ -18,7 +18,15 @@ const (
 )
 
 // Best gives the cheapest plan; nil when there is nothing to solve.
-func Best(q *Query, stats Statistics) *Op { return newPlanner(q, stats).plan() }
+func Best(q *Query, stats Statistics) *Op {
+	p := newPlanner(q, stats)
+	best := p.plan()
+	if sampler, ok := stats.(Sampler); ok && len(q.Rels) > 1 && best.Cost > skewedCost && p.sample(sampler) {
+		p.pairs = 0
+		return p.plan()
+	}
+	return best
+}
 
 func (p *planner) plan() *Op {
 	start := &state{set: p.bound, rows: 1}

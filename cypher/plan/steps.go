@@ -103,8 +103,9 @@ func (p *planner) extendRels(s *state, emit func(adds []int, op Op)) bool {
 				continue
 			}
 			adds = append(adds, far)
-			op.Found = s.rows * f.fan[side]
-			op.Cost = s.cost + rows*callCost + rows*f.fan[side]
+			fan := f.fan[side] * p.skew(x.From+x.To-far, e, s.set, s.set)
+			op.Found = s.rows * fan
+			op.Cost = s.cost + rows*callCost + rows*fan
 			if x.Counted[side] && s.set.count() == p.size-2 { // answered by the degree
 				op.Cost = s.cost + rows*callCost
 			}
@@ -139,7 +140,7 @@ func (p *planner) findRels(s *state, all bool, emit func(adds []int, op Op)) {
 			continue
 		}
 		op := Op{Kind: Solve, Rel: j, Access: a, Found: s.rows * a.Rows}
-		op.Cost = s.cost + max(s.rows, 1)*a.Cost + op.Found
+		op.Cost = s.cost + a.Once + max(s.rows, 1)*a.Cost + op.Found
 		emit([]int{e, x.From, x.To}, op)
 	}
 }
@@ -184,7 +185,8 @@ func (p *planner) intersections(s *state, emit func(adds []int, op Op)) bool {
 			if p.q.Rels[j].From == i {
 				side = 1
 			}
-			least = min(least, p.rels[j].fan[side])
+			near := p.q.Rels[j].From + p.q.Rels[j].To - i
+			least = min(least, p.rels[j].fan[side]*p.skew(near, len(p.q.Nodes)+j, s.set, s.set))
 			found *= p.rels[j].factor
 			adds = append(adds, len(p.q.Nodes)+j)
 		}

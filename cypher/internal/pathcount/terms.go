@@ -23,6 +23,7 @@ type Rel struct {
 	From, To  int
 	Direction graph.Direction
 	Types     []string // nil for any
+	Clause    int      // relationships of different clauses may be the same
 }
 
 // Term is one summand.
@@ -159,12 +160,12 @@ func (f folding) extensions(i int, rel Rel) []folding {
 	out[0].edges = append(out[0].edges, Edge{Rel: rel, Rels: []int{i}})
 	for at, e := range f.edges {
 		types, possible := commonTypes(e.Types, rel.Types)
-		if !possible {
+		if !possible || e.Clause != rel.Clause {
 			continue
 		}
 		join := func(r Rel, direction graph.Direction, noLoop bool) folding {
 			g := f.times(-len(e.Rels)).identify(e.From, r.From).identify(e.To, r.To)
-			g.edges[at] = Edge{Rel{e.From, e.To, direction, types}, append(slices.Clone(e.Rels), i), noLoop}
+			g.edges[at] = Edge{Rel{e.From, e.To, direction, types, e.Clause}, append(slices.Clone(e.Rels), i), noLoop}
 			return g
 		}
 		loops := !e.NoLoop
@@ -179,7 +180,7 @@ func (f folding) extensions(i int, rel Rel) []folding {
 	return out
 }
 
-func (r Rel) reversed() Rel { return Rel{r.To, r.From, r.Direction.Reverse(), r.Types} }
+func (r Rel) reversed() Rel { return Rel{r.To, r.From, r.Direction.Reverse(), r.Types, r.Clause} }
 
 func commonTypes(a, b []string) ([]string, bool) {
 	if len(a) == 0 || len(b) == 0 {
