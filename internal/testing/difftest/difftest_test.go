@@ -39,6 +39,20 @@ func TestEngineStandsRandomStatements(t *testing.T) {
 	t.Logf("seed %d: %+v", seed, totals)
 }
 
+// TestSpellingsGiveTheSameAnswers plays respelled statements against the engine without its optional passes.
+func TestSpellingsGiveTheSameAnswers(t *testing.T) {
+	const seed = 1000
+	engine, other, literals := &cases.Engine{}, Plain(seed), &Literals{}
+	t.Cleanup(func() { engine.Close(); other.Close(); literals.Close() })
+	_, err := Play(t.Context(), Config{
+		Neo: func() cases.Database { return other }, Engine: Respelled{engine}, Seed: seed, Statements: 700, Workers: 1,
+		Literals: literals.Map, Report: func(d *Difference) { t.Errorf("respelled differs\n%s", d) },
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
 // TestCompareSees shows that what differs is seen, and what is not determined is not.
 func TestCompareSees(t *testing.T) {
 	rows := func(vs ...graph.Value) *cases.Answer {

@@ -16,7 +16,7 @@
 // into a group by what remains of it.
 //
 // Plain stands in for Neo4j where only the planner and the runtime are in question
-// (plain.go).
+// (plain.go), and Respelled has the engine run other spellings of the statements (respelled.go).
 //
 // Both sides are cases.Database values: the engine in process, or any server
 // over Bolt. Play runs a few goroutines over the reads of a round, which share

@@ -30,3 +30,15 @@ func compareCost(ctx context.Context, c cost.Config) (bool, error) {
 	fmt.Printf("answers: %d compared, %d differ\n", t.Compared, t.Differ)
 	return t.Costly+t.Differ == 0, errors.Join(err, engine.Close(), oracle.Close(ctx))
 }
+
+// compareSpellings plays the statements of package cost in all their spellings, and tells whether none was costly or
+// differed.
+func compareSpellings(ctx context.Context, c cost.Config) (bool, error) {
+	engine := &cases.Engine{}
+	c.Engine, c.Log = engine, os.Stdout
+	t, err := cost.CompareSpellings(ctx, c)
+	fmt.Printf("seed %d: %d statements, of which %d have a spelling that takes over three times as long as the best\n",
+		c.Seed, t.Statements, t.Costly)
+	fmt.Printf("answers: %d compared, %d differ\n", t.Compared, t.Differ)
+	return t.Costly+t.Differ == 0, errors.Join(err, engine.Close())
+}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 
+	"graticule/cypher/cyphertest"
 	"graticule/internal/testing/cases"
 	"graticule/internal/testing/cases/overbolt"
 	"graticule/internal/testing/difftest"
@@ -32,6 +33,8 @@ func main() {
 	cypher25 := flag.Bool("cypher25", false, "have statements read as Cypher 25; ORACLE is a Neo4j that has it")
 	plain := flag.Bool("plain", false, "compare with the engine itself, which then goes clause by clause and plans by guesses; needs no ORACLE")
 	costs := flag.Bool("cost", false, "compare CPU time on a graph with hubs, cycles and indexes; needs ORACLE_PID too")
+	respelled := flag.Bool("respell", false, "have the engine run other spellings; with -cost, compare these with each other, without ORACLE")
+	without := flag.String("without", "", "optional passes of the planner to leave out, parted by commas")
 	sample := flag.Int("sample", 10, "with -cost, compare the answer of every so many quick statements; 0 for none")
 	params := flag.String("params", "", "parameters of -ask, as a map of literals")
 	flag.Parse()
@@ -50,10 +53,12 @@ func main() {
 	}
 	var good bool
 	var err error
-	if *costs {
+	if *costs && *respelled {
+		good, err = compareSpellings(ctx, cost.Config{Seed: *seed, Statements: *statements})
+	} else if *costs {
 		good, err = compareCost(ctx, cost.Config{Seed: *seed, Statements: *statements, Sample: *sample})
 	} else {
-		good, err = play(ctx, c, *all, *ask, *params)
+		good, err = play(ctx, c, subject{*respelled, strings.Split(*without, ",")}, *all, *ask, *params)
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "differ:", err)
@@ -79,8 +84,14 @@ func client(ctx context.Context, address, user, password string) (neo4j.DriverWi
 	return d, nil
 }
 
+// subject says how the engine runs statements.
+type subject struct {
+	respelled bool
+	without   []string
+}
+
 // play runs all rounds, or the statements to ask, and tells whether nothing differed.
-func play(ctx context.Context, c difftest.Config, all bool, ask, params string) (bool, error) {
+func play(ctx context.Context, c difftest.Config, how subject, all bool, ask, params string) (bool, error) {
 	if c.Neo == nil {
 		address := os.Getenv("ORACLE")
 		if address == "" {
@@ -104,9 +115,12 @@ func play(ctx context.Context, c difftest.Config, all bool, ask, params string) 
 		defer d.Close(ctx)
 		c.Engine = &difftest.Shared{New: func() cases.Database { return &overbolt.Database{Writer: d, Reader: d} }}
 	} else {
-		engine := &cases.Engine{}
+		engine := &cases.Engine{Opened: func(db *cyphertest.Database) { db.Engine.WithoutPasses(how.without...) }}
 		defer engine.Close()
 		c.Engine = engine
+	}
+	if how.respelled {
+		c.Engine = difftest.Respelled{Database: c.Engine}
 	}
 	if ask != "" {
 		text, err := difftest.Ask(ctx, c, regexp.MustCompile(`;\s*(?:\n|$)`).Split(strings.TrimRight(ask, "; \n"), -1), params)
