@@ -32,7 +32,3 @@ func valueBeforeRun(e ast.Expr, params *graph.Map) (v graph.Value) {
 	}
 	return v
 }
-
-func (c *compiler) noteCall(name string, args []ast.Expr) {
-	c.calls = append(c.calls, Call{name, args})
-}

@@ -4,13 +4,16 @@ import (
 	"strings"
 
 	"graticule/cypher/ast"
+	"graticule/cypher/internal/eval"
 	"graticule/cypher/internal/logical"
+	"graticule/cypher/internal/match"
+	"graticule/cypher/internal/project"
 	"graticule/graph"
 	"graticule/status"
 )
 
 // stage builds one operator of a chain for a run.
-type stage func(r *run, next sink, enough *errEnough) sink
+type stage func(r *eval.Run, next eval.Sink, enough *eval.Enough) eval.Sink
 
 // chain is a compiled single query: stages in order, the last of which hands
 // its rows to the consumer.
@@ -19,75 +22,75 @@ type chain struct {
 	columns     []string
 	slots       []int
 	returns     bool
-	conditional bool   // it is WHEN … THEN, which keeps rows that it returns nothing of
-	limits      []eval // LIMITs that nothing before writes for: one of 0 spares all work
-	stateful    bool   // a stage of it keeps rows, or anything else, until all have come
+	conditional bool        // it is WHEN … THEN, which keeps rows that it returns nothing of
+	limits      []eval.Expr // LIMITs that nothing before writes for: one of 0 spares all work
+	stateful    bool        // a stage of it keeps rows, or anything else, until all have come
 }
 
 // standing is a chain without state that was built once for all its runs.
 type standing struct {
-	first sink
-	to    sink // what takes the rows of the run at hand
+	first eval.Sink
+	to    eval.Sink // what takes the rows of the run at hand
 }
 
-func (s *standing) push(f frame) error { return s.to.push(f) }
-func (s *standing) done() error        { return s.to.done() }
+func (s *standing) Push(f eval.Frame) error { return s.to.Push(f) }
+func (s *standing) Done() error             { return s.to.Done() }
 
 // begin gives the sinks of the chain for one more run: those of the run before it
 // where they keep nothing, which subqueries of many rows would build for each.
-func (ch *chain) begin(r *run, last sink, enough *errEnough) sink {
-	if ch.stateful || r.profile != nil {
+func (ch *chain) begin(r *eval.Run, last eval.Sink, enough *eval.Enough) eval.Sink {
+	if ch.stateful || r.Profile != nil {
 		return ch.build(r, last, enough)
 	}
-	s := r.standing[ch]
+	s := executionOf(r).standing[ch]
 	if s == nil {
 		s = &standing{}
 		s.first = ch.build(r, s, enough)
-		if r.standing == nil {
-			r.standing = map[*chain]*standing{}
+		if executionOf(r).standing == nil {
+			executionOf(r).standing = map[*chain]*standing{}
 		}
-		r.standing[ch] = s
+		executionOf(r).standing[ch] = s
 	}
 	s.to = last
 	return s.first
 }
 
-func (ch *chain) build(r *run, last sink, enough *errEnough) sink {
+func (ch *chain) build(r *eval.Run, last eval.Sink, enough *eval.Enough) eval.Sink {
 	first := ch.buildFrom(0, r, last, enough)
 	if len(ch.limits) > 0 {
-		return &spareSink{sink: first, r: r, limits: ch.limits, enough: enough}
+		return &spareSink{Sink: first, r: r, limits: ch.limits, enough: enough}
 	}
 	return first
 }
 
 // spareSink takes no row when a LIMIT behind it takes none.
 type spareSink struct {
-	sink
-	r      *run
-	limits []eval
-	enough *errEnough
+	eval.Sink
+	r      *eval.Run
+	limits []eval.Expr
+	enough *eval.Enough
 }
 
-func (s *spareSink) push(f frame) error {
+func (s *spareSink) push(f eval.Frame) error {
 	for _, limit := range s.limits {
 		if v, err := limit(s.r, f); err == nil && v.Kind() == graph.KindInt && v.AsInt() == 0 {
 			return s.enough
 		}
 	}
-	return s.sink.push(f)
+	return s.Sink.Push(f)
 }
 
-func (ch *chain) buildFrom(i int, r *run, last sink, enough *errEnough) sink {
+func (ch *chain) buildFrom(i int, r *eval.Run, last eval.Sink, enough *eval.Enough) eval.Sink {
 	if i == len(ch.stages) {
 		return last
 	}
 	st := &ch.stages[i]
 	if st.renews {
-		rest := func(last sink) sink { return r.watched(st, ch.buildFrom(i+1, r, last, enough)) }
-		r.waiting = &renewed{eagerSink: eagerSink{rows: rowBuffer{r: r}, enough: enough}, rest: rest, last: last, tail: st.tail}
-		return r.waiting
+		rest := func(last eval.Sink) eval.Sink { return watchedSink(r, st, ch.buildFrom(i+1, r, last, enough)) }
+		executionOf(r).waiting = &renewed{eagerSink: eagerSink{rows: eval.RowBuffer{R: r}, enough: enough}, rest: rest, last: last, tail: st.tail}
+		return executionOf(r).waiting
 	}
-	return r.entered(st, st.build(r, r.watched(st, ch.buildFrom(i+1, r, last, enough)), enough))
+	return enteredBy(r, st, st.build(r, watchedSink(r, st, ch.buildFrom(i+1, r, last, enough)), enough))
 }
 
 // operator is one stage with what a plan says of it.
@@ -95,8 +98,8 @@ type operator struct {
 	name    string // as Neo4j names it; "" for a projection, which names its parts itself
 	details string
 	build   stage
-	pattern *pattern // of a MATCH
-	proj    *projection
+	pattern *match.Pattern // of a MATCH
+	proj    *project.Projection
 	sub     *queryPlan // of a subquery
 	remote  *remote    // of a fragment
 	renews  bool       // what follows sees another graph; build is not used
@@ -106,20 +109,22 @@ type operator struct {
 // add appends a stage made from a clause.
 func (c *compiler) add(ch *chain, name string, cl ast.Node, st stage) *operator {
 	ch.stateful = true
-	ch.stages = append(ch.stages, operator{name: name, details: cl.At().Text(c.source), build: st})
+	ch.stages = append(ch.stages, operator{name: name, details: cl.At().Text(c.Source), build: st})
 	return &ch.stages[len(ch.stages)-1]
 }
 
 // project appends the stage of a projection.
-func (c *compiler) project(ch *chain, p *projection, op *logical.Project) {
+func (c *compiler) project(ch *chain, p *project.Projection, op *logical.Project) {
 	lazy := !op.Drains
-	if p.limit != nil && lazy {
-		ch.limits = append(ch.limits, p.limit)
+	if p.Limit != nil && lazy {
+		ch.limits = append(ch.limits, p.Limit)
 	}
-	stateful := ch.stateful || p.groups || p.distinct || len(p.order) > 0 || p.skip != nil || p.limit != nil
-	st := c.add(ch, "", op, func(r *run, next sink, enough *errEnough) sink { return p.stages(r, next, enough, lazy) })
+	stateful := ch.stateful || p.Groups || p.Distinct || len(p.Order) > 0 || p.Skip != nil || p.Limit != nil
+	st := c.add(ch, "", op, func(r *eval.Run, next eval.Sink, enough *eval.Enough) eval.Sink {
+		return p.Stages(r, next, enough, lazy)
+	})
 	if st.proj, ch.stateful = p, stateful; op.Returns {
-		ch.columns, ch.slots, ch.returns = p.names[:p.visible], p.slots[:p.visible], true
+		ch.columns, ch.slots, ch.returns = p.Names[:p.Visible], p.Slots[:p.Visible], true
 	}
 }
 
@@ -127,36 +132,36 @@ func (c *compiler) project(ch *chain, p *projection, op *logical.Project) {
 func (c *compiler) pipeline(p *logical.Pipeline) *chain {
 	c.checkReturnIsLast(p.Syntax.Clauses)
 	ch := &chain{}
-	var patterns []*pattern
-	var ordered orderedFrom
+	var patterns []*match.Pattern
+	var ordered project.OrderedFrom
 	single, everyRow := !p.Fed, !p.Fed // at most one row comes this far; each row that entered does
 	var scopes []logical.Scope
-	if c.writes { // which it is not within a subquery expression: that belongs to the operator around it
-		scopes = c.plan.Scopes(p)
-		defer func(outer bool) { c.constant = outer }(c.constant)
+	if c.Writes { // which it is not within a subquery expression: that belongs to the operator around it
+		scopes = c.Plan.Scopes(p)
+		defer func(outer bool) { c.Constant = outer }(c.Constant)
 	}
 	for i, op := range p.Operators {
-		if c.writes {
-			c.constant = !c.written.Changes(c.plan.EffectsOf(op, scopes[i], scopes[i+1]).Reads)
+		if c.Writes {
+			c.Constant = !c.written.Changes(c.Plan.EffectsOf(op, scopes[i], scopes[i+1]).Reads)
 		}
 		started := c.cutting.started()
 		switch op := op.(type) {
 		case *logical.Match:
 			found := c.match(ch, op)
-			if ordered.pass(op, found); single && !op.Optional && op.Search == nil && !c.stepwise {
-				ordered = orderedFrom{first: found}
+			if ordered.Pass(op, found); single && !op.Optional && op.Search == nil && !c.stepwise {
+				ordered = project.OrderedFrom{First: found}
 			}
 			patterns = append(patterns, found)
 		case *logical.Project:
-			out := c.projection(&op.Projection, op, !op.Returns)
+			out := c.Projection(&op.Projection, op, !op.Returns)
 			if m, ok := p.Operators[max(0, i-1)].(*logical.Match); ok {
-				c.inform(patterns[len(patterns)-1], m.Optional, &op.Projection, out)
+				c.Inform(patterns[len(patterns)-1], m.Optional, &op.Projection, out)
 			}
-			ordered.projection(c, out)
+			ordered.Projection(&c.Compiler, out)
 			c.project(ch, out, op)
 		default:
 			c.operator(ch, op, p)
-			ordered.pass(op, nil)
+			ordered.Pass(op, nil)
 		}
 		if !everyRow {
 			c.cutting.guard(started)
@@ -165,8 +170,8 @@ func (c *compiler) pipeline(p *logical.Pipeline) *chain {
 		single, everyRow = single && filters, everyRow && logical.KeepsRows(op)
 	}
 	for _, found := range patterns {
-		if !found.repeatable && !c.stepwise {
-			found.simplify()
+		if !found.Repeatable && !c.stepwise {
+			found.Simplify()
 		}
 	}
 	if !ch.returns {
@@ -204,7 +209,7 @@ func (c *compiler) operator(ch *chain, op logical.Operator, p *logical.Pipeline)
 		st := c.add(ch, "Eager", op, eager)
 		st.renews, st.tail = op.Renews, op.Retries
 	case *logical.Finish:
-		c.add(ch, "EmptyResult", op, func(_ *run, next sink, _ *errEnough) sink { return dropSink{next} })
+		c.add(ch, "EmptyResult", op, func(_ *eval.Run, next eval.Sink, _ *eval.Enough) eval.Sink { return dropSink{next} })
 	}
 }
 
@@ -227,16 +232,16 @@ func (c *compiler) update(ch *chain, cl ast.Clause) {
 func (c *compiler) filter(ch *chain, op *logical.Filter) {
 	var strict []logical.Condition
 	add := func(condition logical.Condition, text string) {
-		test, stateful := c.conjunctTest(condition), ch.stateful
-		many := c.vector(condition.Expr, test)
-		c.add(ch, "Filter", op, func(r *run, next sink, _ *errEnough) sink {
-			return &filterSink{r: r, test: test, vector: many, next: next}
+		test, stateful := c.ConjunctTest(condition), ch.stateful
+		many := c.Vector(condition.Expr, test)
+		c.add(ch, "Filter", op, func(r *eval.Run, next eval.Sink, _ *eval.Enough) eval.Sink {
+			return &project.FilterSink{R: r, Test: test, Vector: many, Next: next}
 		}).details = text
 		ch.stateful = stateful
 	}
 	var texts []string
 	for _, condition := range op.Where {
-		if text := condition.Expr.At().Text(c.source); condition.Tentative {
+		if text := condition.Expr.At().Text(c.Source); condition.Tentative {
 			add(condition, text)
 		} else {
 			strict, texts = append(strict, condition), append(texts, text)
@@ -251,7 +256,7 @@ func (c *compiler) checkReturnIsLast(clauses []ast.Clause) {
 	for i, cl := range clauses {
 		if _, returns := cl.(*ast.Return); returns && i < len(clauses)-1 {
 			cause := status.Because("42I38", "'RETURN ...' can only be used at the end of a query or subquery.")
-			c.failBecause(cl, "InvalidClauseComposition", cause, "RETURN can only be used at the end of the query.")
+			c.FailBecause(cl, "InvalidClauseComposition", cause, "RETURN can only be used at the end of the query.")
 		}
 	}
 }
@@ -265,8 +270,8 @@ func (c *compiler) checkConclusion(clauses []ast.Clause) {
 	switch last := clauses[len(clauses)-1].(type) {
 	case *ast.Match, *ast.With, *ast.Unwind, *ast.Let, *ast.Filter, *ast.OrderByClause, *ast.LoadCSV:
 		cause := status.Because("42N71", "A query must conclude with %s without a YIELD clause.", allowed)
-		c.failBecause(last, "InvalidClauseComposition", cause, "Query cannot conclude with %s (must be %s with no YIELD).",
-			concluding(last, c.source, c.version), allowed)
+		c.FailBecause(last, "InvalidClauseComposition", cause, "Query cannot conclude with %s (must be %s with no YIELD).",
+			concluding(last, c.Source, c.Version), allowed)
 	}
 }
 
@@ -279,22 +284,22 @@ func concluding(cl ast.Node, source string, version int) string {
 }
 
 // match appends the stages of a Match.
-func (c *compiler) match(ch *chain, m *logical.Match) *pattern {
+func (c *compiler) match(ch *chain, m *logical.Match) *match.Pattern {
 	if m.Search != nil {
 		c.add(ch, "NodeIndexSeek", m, c.search(m.Search))
 	}
 	c.reads = true
-	before := c.scope.clone()
-	c.repeatable = m.Repeatable
-	p := c.pattern(m.Parts, m.Where)
-	p.require(m.Demand, c.scope.slots)
-	p.stable = p.stable || c.writes // Eager keeps conflicting writes apart, and each run of the pipeline has new steps
-	c.hints(p, m.Hints)
-	c.repeatable = false
+	before := c.Scope.Clone()
+	c.Repeatable = m.Repeatable
+	p := c.Pattern(m.Parts, m.Where)
+	p.Require(m.Demand, c.Scope.Slots)
+	p.Stable = p.Stable || c.Writes // Eager keeps conflicting writes apart, and each run of the pipeline has new steps
+	c.Hints(p, m.Hints)
+	c.Repeatable = false
 	c.noteLabels(p)
 	var fresh []int
-	for name, slot := range c.scope.slots {
-		if _, ok := before.slots[name]; !ok {
+	for name, slot := range c.Scope.Slots {
+		if _, ok := before.Slots[name]; !ok {
 			fresh = append(fresh, slot)
 		}
 	}
@@ -302,9 +307,9 @@ func (c *compiler) match(ch *chain, m *logical.Match) *pattern {
 	if optional {
 		name = "Optional"
 	}
-	c.add(ch, name, m, func(r *run, next sink, enough *errEnough) sink {
+	c.add(ch, name, m, func(r *eval.Run, next eval.Sink, enough *eval.Enough) eval.Sink {
 		s := &matchSink{r: r, p: p, next: next, enough: enough, optional: optional, fresh: fresh}
-		if len(p.lists) == 0 {
+		if len(p.Lists) == 0 {
 			s.link()
 		}
 		return s
@@ -313,13 +318,13 @@ func (c *compiler) match(ch *chain, m *logical.Match) *pattern {
 }
 
 // noteLabels keeps the labels of the pattern's nodes, for the estimates of later patterns.
-func (c *compiler) noteLabels(p *pattern) {
-	if c.labels == nil {
-		c.labels = map[int][]string{}
+func (c *compiler) noteLabels(p *match.Pattern) {
+	if c.Labels == nil {
+		c.Labels = map[int][]string{}
 	}
-	for _, n := range p.nodes {
-		if len(n.must) > 0 {
-			c.labels[n.slot] = n.must
+	for _, n := range p.Nodes {
+		if len(n.Must) > 0 {
+			c.Labels[n.Slot] = n.Must
 		}
 	}
 }
@@ -327,18 +332,18 @@ func (c *compiler) noteLabels(p *pattern) {
 // link plans the pattern and builds its steps.
 func (s *matchSink) link() {
 	r, next := s.r, s.next
-	defer func(outer *int64) { r.holder = outer }(r.holder)
-	r.holder = &s.held
+	defer func(outer *int64) { r.Holder = outer }(r.Holder)
+	r.Holder = &s.held
 	if !s.optional {
-		r.late = &s.late
+		match.StateOf(r).Late = &s.late
 	}
-	var many take
-	if to, ok := next.(chunkSink); ok {
-		many = func(c *chunk) error { s.found = true; return to.pushChunk(c) }
+	var many eval.Take
+	if to, ok := next.(eval.ChunkSink); ok {
+		many = func(c *eval.Chunk) error { s.found = true; return to.PushChunk(c) }
 	}
-	ops := s.p.plan(r).ops
-	s.run = r.solver(ops, func(f frame) error { s.found = true; return next.push(f) }, many)
-	if groups, ok := next.(*groupSink); ok && !s.optional {
+	ops := s.p.Plan(r).Ops
+	s.run = match.Solver(r, ops, func(f eval.Frame) error { s.found = true; return next.Push(f) }, many)
+	if groups, ok := next.(*project.GroupSink); ok && !s.optional {
 		s.several = severalCores(r, s.p, ops, groups)
 	}
 }
@@ -346,22 +351,22 @@ func (s *matchSink) link() {
 // matchSink solves a pattern for each row; an optional one gives the row with
 // nulls when there is no solution.
 type matchSink struct {
-	r        *run
-	p        *pattern
-	run      push // nil until the pattern is planned
-	next     sink
+	r        *eval.Run
+	p        *match.Pattern
+	run      eval.Push // nil until the pattern is planned
+	next     eval.Sink
 	fresh    []int
 	optional bool
 	found    bool
 	held     int64 // bytes that steps of the pattern keep for all rows
-	late     []*lateJoin
+	late     []*match.LateJoin
 	several  *teamwork // nil: rows are made on one core
-	enough   *errEnough
+	enough   *eval.Enough
 }
 
-func (s *matchSink) push(f frame) error {
+func (s *matchSink) Push(f eval.Frame) error {
 	if s.run == nil {
-		s.p.measureLists(s.r, f)
+		s.p.MeasureLists(s.r, f)
 		s.link()
 	}
 	if s.several != nil {
@@ -376,29 +381,29 @@ func (s *matchSink) push(f frame) error {
 	for _, slot := range s.fresh {
 		f[slot] = graph.Null
 	}
-	return s.next.push(f)
+	return s.next.Push(f)
 }
 
-func (s *matchSink) done() error {
+func (s *matchSink) Done() error {
 	for _, j := range s.late {
-		if err := j.settle(); err == error(s.enough) {
+		if err := j.Settle(); err == error(s.enough) {
 			break
 		} else if err != nil {
 			return err
 		}
 	}
 	for _, j := range s.late {
-		j.close()
+		j.Close()
 	}
-	s.r.shrink(s.held)
+	s.r.Shrink(s.held)
 	s.held = 0
-	return s.next.done()
+	return s.next.Done()
 }
 
 // --- subqueries ---
 
 // callbackSink hands the rows of a subquery to a function.
-type callbackSink func(f frame) error
+type callbackSink func(f eval.Frame) error
 
-func (s callbackSink) push(f frame) error { return s(f) }
-func (s callbackSink) done() error        { return nil }
+func (s callbackSink) Push(f eval.Frame) error { return s(f) }
+func (s callbackSink) Done() error             { return nil }

@@ -9,7 +9,9 @@ import (
 	"graticule/cypher/ast"
 	"graticule/cypher/fn"
 	"graticule/cypher/fragment"
+	"graticule/cypher/internal/eval"
 	"graticule/cypher/internal/logical"
+	"graticule/cypher/internal/project"
 	"graticule/cypher/internal/rewrite"
 	"graticule/graph"
 	"graticule/status"
@@ -66,37 +68,40 @@ func Compile(s *ast.Statement, lib Library) (p *Plan, err error) { return Compil
 func CompileOuter(s *ast.Statement, cut *fragment.Statement, lib Library) (p *Plan, err error) {
 	defer func() {
 		if x := recover(); x != nil {
-			f, ok := x.(failure)
+			f, ok := x.(eval.Failure)
 			if !ok {
 				panic(x)
 			}
-			p, err = nil, f.err
+			p, err = nil, f.Err
 		}
 	}()
 	options := rewrite.Options{Without: lib.Without, Stepwise: lib.Stepwise, Composite: cut != nil}
 	plan := rewrite.Run(lib.build(s.Query, s.Source), options)
 	c := newCompiler(plan, s.Version, lib)
 	if cut != nil {
-		c.cutting = &cutting{Statement: cut, callers: map[*ast.SingleQuery]*scope{}}
+		c.cutting = &cutting{Statement: cut, callers: map[*ast.SingleQuery]*eval.Scope{}}
 	}
-	if c.writes = plan.Root.Writes(); c.writes {
+	if c.Writes = plan.Root.Writes(); c.Writes {
 		c.written = plan.QueryEffects(plan.Root).Writes
 	}
 	q := c.query(plan.Root, false)
-	p = &Plan{version: s.Version, Batches: c.batches || c.alone, Alone: c.alone, serial: c.serial || c.writes || c.alone, query: q, width: c.width + 1, Columns: q.columns, Reads: c.reads, Writes: c.writes, Manages: c.manages, prepare: c.prepare}
-	p.Calls, p.independent = c.calls, c.independent()
-	for name := range c.params {
+	p = &Plan{version: s.Version, Batches: c.batches || c.alone, Alone: c.alone, serial: c.Serial || c.Writes || c.alone, query: q, width: c.Width + 1, Columns: q.columns, Reads: c.reads, Writes: c.Writes, Manages: c.manages, prepare: c.prepare}
+	p.independent = c.independent()
+	for _, call := range c.Calls {
+		p.Calls = append(p.Calls, Call{call.Name, call.Args})
+	}
+	for name := range c.Params {
 		p.Params = append(p.Params, name)
 	}
 	slices.Sort(p.Params)
-	p.userFunctions = c.userFunctions
+	p.userFunctions = c.UserFunctions
 	return p, nil
 }
 
 // Result streams the rows of one run. It belongs to one goroutine; Close must
 // be called.
 type Result struct {
-	run   *run
+	run   *eval.Run
 	plan  *Plan
 	from  *coroutine // from the first Fetch to the end of the run
 	ended bool
@@ -125,16 +130,16 @@ func (p *Plan) Start(ctx context.Context, env Environment) (*Result, error) {
 		return nil, err
 	}
 	r := newRun(ctx, &env)
-	r.width, r.writes, r.serial = p.width, p.Writes, p.serial
-	r.context.Version, r.prepare = p.version, p.prepare
+	r.Width, r.Writes, executionOf(r).serial = p.width, p.Writes, p.serial
+	r.Context.Version, executionOf(r).prepare = p.version, p.prepare
 	var missing []string
 	for _, name := range p.Params {
-		if _, ok := r.params.Get(name); !ok {
+		if _, ok := r.Params.Get(name); !ok {
 			missing = append(missing, name)
 		}
 	}
 	if missing != nil {
-		return nil, status.InVersion(p.version, MissingParameters(missing, r.params.Keys()))
+		return nil, status.InVersion(p.version, MissingParameters(missing, r.Params.Keys()))
 	}
 	res := &Result{run: r, plan: p, rows: &resultRows{}}
 	return res, nil
@@ -144,20 +149,20 @@ func (p *Plan) Start(ctx context.Context, env Environment) (*Result, error) {
 func (res *Result) carryOut(push func(*resultRows) error) error {
 	r, slots := res.run, res.plan.query.resultSlots()
 	batch, size, bytes := res.rows, 1, int64(0) // the first row is not kept waiting
-	first := make(frame, res.plan.width)
+	first := make(eval.Frame, res.plan.width)
 	if len(res.plan.independent) > 0 {
-		ahead := r.startAhead(res.plan.independent, []frame{first})
+		ahead := startAhead(r, res.plan.independent, []eval.Frame{first})
 		defer ahead.close()
 		ahead.at(0)
 	}
-	err := res.plan.query.run(r, first, func(f frame) error {
+	err := res.plan.query.run(r, first, func(f eval.Frame) error {
 		for _, s := range slots {
-			v, err := r.hydrate(f[s])
+			v, err := r.Hydrate(f[s])
 			if err != nil {
 				return err
 			}
 			batch.values = append(batch.values, v)
-			bytes += valueSize(v)
+			bytes += eval.ValueSize(v)
 		}
 		if batch.n++; batch.n < size && bytes < resultBytes {
 			return nil
@@ -169,8 +174,8 @@ func (res *Result) carryOut(push func(*resultRows) error) error {
 		bytes, size = 0, min(2*size, resultBatch)
 		return nil
 	})
-	if err != nil && err != errClosed && r.waiting != nil && r.ctx.Err() == nil {
-		r.waiting.fail()
+	if err != nil && err != errClosed && executionOf(r).waiting != nil && r.Ctx.Err() == nil {
+		executionOf(r).waiting.fail()
 	}
 	if batch.n > 0 && err != errClosed {
 		batch.last = err == nil
@@ -178,20 +183,20 @@ func (res *Result) carryOut(push func(*resultRows) error) error {
 			return closed
 		}
 	}
-	return r.remarked(err, res.plan.Alone)
+	return remarked(r, err, res.plan.Alone)
 }
 
 // remarked adds to an error at which record of a CSV file it was met and, for a
 // statement that runs alone, how many transactions were committed before it.
-func (r *run) remarked(err error, alone bool) error {
+func remarked(r *eval.Run, err error, alone bool) error {
 	var remarks []string
-	if r.csvFailure != "" {
-		remarks = append(remarks, r.csvFailure)
+	if executionOf(r).csvFailure != "" {
+		remarks = append(remarks, executionOf(r).csvFailure)
 	}
 	if alone {
-		remarks = append(remarks, fmt.Sprintf("Transactions committed: %d", r.committed))
+		remarks = append(remarks, fmt.Sprintf("Transactions committed: %d", executionOf(r).committed))
 	}
-	if err == nil || err == errClosed || remarks == nil || r.ctx.Err() != nil && !alone {
+	if err == nil || err == errClosed || remarks == nil || r.Ctx.Err() != nil && !alone {
 		return err
 	}
 	return status.Remarked(err, strings.Join(remarks, ", "))
@@ -241,7 +246,7 @@ func (res *Result) Fetch(limit int64, emit func(row []graph.Value) error) (more 
 // next gets more rows from the run and tells whether there were any.
 func (res *Result) next() (more bool, err error) {
 	if res.from == nil {
-		res.from = startCoroutine(res.run.env.Workers, res.carryOut)
+		res.from = startCoroutine(executionOf(res.run).env.Workers, res.carryOut)
 	}
 	rows, err, ok := res.from.next()
 	if !ok {
@@ -253,7 +258,7 @@ func (res *Result) next() (more bool, err error) {
 }
 
 // Counters gives what the run changed so far.
-func (res *Result) Counters() *Counters { return &res.run.counters }
+func (res *Result) Counters() *Counters { return &executionOf(res.run).counters }
 
 // Close ends the run, finished or not.
 func (res *Result) Close() {
@@ -261,9 +266,33 @@ func (res *Result) Close() {
 		return
 	}
 	res.shut = true
-	defer res.run.giveBack()
+	defer res.run.GiveBack()
 	if res.from != nil {
 		res.from.close()
 		res.from = nil
 	}
+}
+
+// newCompiler returns a compiler for the expressions of a plan and for its queries.
+func newCompiler(plan *logical.Statement, version int, lib Library) *compiler {
+	c := &compiler{}
+	c.Plan, c.Source, c.Version, c.Functions = plan, plan.Source, version, lib.Functions
+	c.procs, c.prepare, c.stepwise = lib.Procedures, lib.Prepare, lib.Stepwise
+	c.Scope, c.Params, c.Searching = eval.NewScope(), map[string]bool{}, c.patternOrSubquery
+	return c
+}
+
+// compiler compiles the pipelines of a statement.
+type compiler struct {
+	project.Compiler
+	procs        Procedures
+	prepare      func(text string) (*Plan, error)
+	reads        bool
+	written      logical.Access // by the whole statement
+	manages      bool
+	alone        bool     // there is a CALL … IN TRANSACTIONS
+	batches      bool     // there is a procedure that commits transactions of its own
+	stepwise     bool     // see Library
+	batchClauses int      // IN TRANSACTIONS compiled so far
+	cutting      *cutting // nil unless in the outer scope of a composite database
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"graticule/cypher/ast"
+	"graticule/cypher/internal/eval"
 	"graticule/graph"
 )
 
@@ -11,21 +12,21 @@ import (
 func Constant(e ast.Expr, source string, lib Library, params *graph.Map) (v graph.Value, err error) {
 	defer func() {
 		if x := recover(); x != nil {
-			f, ok := x.(failure)
+			f, ok := x.(eval.Failure)
 			if !ok {
 				panic(x)
 			}
-			v, err = graph.Null, f.err
+			v, err = graph.Null, f.Err
 		}
 	}()
 	c := newCompiler(lib.build(nil, source), 0, lib)
 	c.withoutGraph(e)
-	x := c.expr(e)
+	x := c.Expr(e)
 	r := newRun(context.Background(), &Environment{Params: params})
-	for name := range c.params {
-		if _, ok := r.params.Get(name); !ok {
-			return graph.Null, MissingParameters([]string{name}, r.params.Keys())
+	for name := range c.Params {
+		if _, ok := r.Params.Get(name); !ok {
+			return graph.Null, MissingParameters([]string{name}, r.Params.Keys())
 		}
 	}
-	return x(r, make(frame, c.width+1))
+	return x(r, make(eval.Frame, c.Width+1))
 }

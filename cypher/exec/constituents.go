@@ -6,6 +6,7 @@ import (
 	"graticule/cypher/ast"
 	"graticule/cypher/fn"
 	"graticule/cypher/fragment"
+	"graticule/cypher/internal/eval"
 	"graticule/graph"
 	"graticule/status"
 )
@@ -47,11 +48,11 @@ type InnerComposite interface {
 	Host() Host
 }
 
-func (r *run) constituents() Constituents { return r.env.Host.(Constituents) }
+func constituentsOf(r *eval.Run) Constituents { return executionOf(r).env.Host.(Constituents) }
 
 // GraphFunctions returns the functions that exist on composite databases only.
 func GraphFunctions() []*fn.Function {
-	of := func(c *fn.Context) Constituents { return c.Entities.(*run).constituents() }
+	of := func(c *fn.Context) Constituents { return constituentsOf(c.Entities.(*eval.Run)) }
 	return []*fn.Function{{
 		Name: "graph.names", Category: "Graph", Signature: "graph.names() :: LIST<STRING>",
 		Description: "Lists the graphs of the composite database.",
@@ -81,7 +82,7 @@ func notText(function string, v graph.Value) error {
 // GraphSelector is the compiled argument of USE.
 type GraphSelector struct {
 	fragment.Reference
-	key eval // nil for a direct reference
+	key eval.Expr // nil for a direct reference
 
 	version, width int      // of one that CompileUse has made
 	params         []string // likewise
@@ -90,21 +91,21 @@ type GraphSelector struct {
 func (c *compiler) graphSelector(ref fragment.Reference) *GraphSelector {
 	s := &GraphSelector{Reference: ref}
 	if ref.Key != nil {
-		s.key = c.expr(ref.Key)
+		s.key = c.Expr(ref.Key)
 	}
 	return s
 }
 
-func (s *GraphSelector) resolve(r *run, f frame) (string, error) {
+func (s *GraphSelector) resolve(r *eval.Run, f eval.Frame) (string, error) {
 	if s.key == nil {
-		return r.constituents().Resolve(s.Lookup, s.Name)
+		return constituentsOf(r).Resolve(s.Lookup, s.Name)
 	}
 	key, err := s.key(r, f)
 	switch {
 	case err != nil:
 		return "", err
 	case key.Kind() == graph.KindString:
-		return r.constituents().Resolve(s.Lookup, key.AsString())
+		return constituentsOf(r).Resolve(s.Lookup, key.AsString())
 	case s.Lookup == fragment.ByName:
 		return "", notText("graph.byName", key)
 	}
@@ -115,17 +116,17 @@ func (s *GraphSelector) resolve(r *run, f frame) (string, error) {
 func CompileUse(stmt *ast.Statement, ref fragment.Reference, lib Library) (s *GraphSelector, err error) {
 	defer func() {
 		if x := recover(); x != nil {
-			f, ok := x.(failure)
+			f, ok := x.(eval.Failure)
 			if !ok {
 				panic(x)
 			}
-			s, err = nil, f.err
+			s, err = nil, f.Err
 		}
 	}()
 	c := newCompiler(lib.build(nil, stmt.Source), stmt.Version, lib)
 	s = c.graphSelector(ref)
-	s.version, s.width = stmt.Version, c.width+1
-	for name := range c.params {
+	s.version, s.width = stmt.Version, c.Width+1
+	for name := range c.Params {
 		s.params = append(s.params, name)
 	}
 	return s, nil
@@ -134,12 +135,12 @@ func CompileUse(stmt *ast.Statement, ref fragment.Reference, lib Library) (s *Gr
 // Resolve returns the constituent that a selector of CompileUse names. env.Host must implement Constituents.
 func (s *GraphSelector) Resolve(ctx context.Context, env Environment) (string, error) {
 	r := newRun(ctx, &env)
-	defer r.giveBack()
-	r.width, r.context.Version = s.width, s.version
+	defer r.GiveBack()
+	r.Width, r.Context.Version = s.width, s.version
 	for _, name := range s.params {
-		if _, ok := r.params.Get(name); !ok {
-			return "", MissingParameters([]string{name}, r.params.Keys())
+		if _, ok := r.Params.Get(name); !ok {
+			return "", MissingParameters([]string{name}, r.Params.Keys())
 		}
 	}
-	return s.resolve(r, make(frame, s.width))
+	return s.resolve(r, make(eval.Frame, s.width))
 }

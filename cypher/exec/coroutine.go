@@ -3,6 +3,8 @@ package exec
 import (
 	"iter"
 	"sync"
+
+	"graticule/cypher/internal/eval"
 )
 
 // sparesMax is how many coroutines wait for the next run; more are let go.
@@ -63,7 +65,7 @@ type coroutine struct {
 }
 
 // errClosed unwinds a run whose result was closed.
-var errClosed error = &errEnough{}
+var errClosed error = &eval.Enough{}
 
 // startCoroutine gives a coroutine for work, which begins with the first call of next.
 func startCoroutine(owner *Workers, work func(push func(*resultRows) error) error) *coroutine {

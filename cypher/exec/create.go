@@ -1,7 +1,11 @@
 package exec
 
 import (
+	"slices"
+
 	"graticule/cypher/ast"
+	"graticule/cypher/internal/eval"
+	"graticule/cypher/internal/match"
 	"graticule/graph"
 	"graticule/status"
 )
@@ -10,20 +14,20 @@ import (
 type creation struct {
 	nodes []createNode
 	rels  []createRel
-	paths []pathBinding
+	paths []match.PathBinding
 }
 
 type createNode struct {
 	slot   int
-	labels []func(r *run, f frame) ([]string, error)
-	props  eval // a map; nil when none
+	labels []func(r *eval.Run, f eval.Frame) ([]string, error)
+	props  eval.Expr // a map; nil when none
 	merged *mergedText
 }
 
 type createRel struct {
 	slot, from, to int
-	typ            func(r *run, f frame) ([]string, error)
-	props          eval
+	typ            func(r *eval.Run, f eval.Frame) ([]string, error)
+	props          eval.Expr
 	name           string         // for messages
 	ends           map[int]string // names of the nodes by their slots
 	merged         *mergedText
@@ -58,19 +62,19 @@ func (c *compiler) creation(parts []*ast.PathPattern, merging bool) *creation {
 						pending.merged = mergedRel(pending.ends[pending.from], pendingType, pending.ends[pending.to])
 					}
 					out.rels = append(out.rels, *pending)
-					elements = append(elements, &patternRel{slot: pending.slot})
+					elements = append(elements, &match.Rel{Slot: pending.slot})
 					pending = nil
 				}
-				elements = append(elements, &patternNode{slot: slot})
+				elements = append(elements, &match.Node{Slot: slot})
 				last, lastName = slot, nameOf(el)
 			case *ast.RelPattern:
 				pending, pendingDir, pendingType = c.createdRel(el, fresh), el.Direction, labelsText(el.Types)
 			default:
-				c.fail(el, "UnexpectedSyntax", "Quantified path patterns cannot be created")
+				c.Fail(el, "UnexpectedSyntax", "Quantified path patterns cannot be created")
 			}
 		}
 		if part.Variable != nil {
-			out.paths = append(out.paths, pathBinding{slot: c.bind(part.Variable.Value, pathVar), elements: elements})
+			out.paths = append(out.paths, match.PathBinding{Slot: c.Bind(part.Variable.Value, eval.PathVar), Elements: elements})
 		}
 	}
 	return out
@@ -80,21 +84,21 @@ func (c *compiler) creation(parts []*ast.PathPattern, merging bool) *creation {
 // read what is made later, and tells which names those are.
 func (c *compiler) reserve(path *ast.PathPattern) (fresh map[string]bool) {
 	fresh = map[string]bool{}
-	add := func(v *ast.Name, kind varKind) {
+	add := func(v *ast.Name, kind eval.VarKind) {
 		if v == nil {
 			return
 		}
-		if _, bound := c.scope.slots[v.Value]; !bound {
-			c.bind(v.Value, kind)
+		if _, bound := c.Scope.Slots[v.Value]; !bound {
+			c.Bind(v.Value, kind)
 			fresh[v.Value] = true
 		}
 	}
 	for _, el := range path.Elements {
 		switch el := el.(type) {
 		case *ast.NodePattern:
-			add(el.Variable, nodeVar)
+			add(el.Variable, eval.NodeVar)
 		case *ast.RelPattern:
-			add(el.Variable, relVar)
+			add(el.Variable, eval.RelVar)
 		}
 	}
 	return fresh
@@ -103,15 +107,15 @@ func (c *compiler) reserve(path *ast.PathPattern) (fresh map[string]bool) {
 // slotOf gives the slot of the first mention of a fresh name, or of an unnamed element.
 func (c *compiler) slotOf(v *ast.Name, fresh map[string]bool) int {
 	if v == nil {
-		return c.slot()
+		return c.Slot()
 	}
 	delete(fresh, v.Value)
-	return c.scope.slots[v.Value]
+	return c.Scope.Slots[v.Value]
 }
 
 func (c *compiler) createdNode(out *creation, el *ast.NodePattern, fresh map[string]bool, merging bool) int {
 	if v := el.Variable; v != nil && !fresh[v.Value] {
-		return c.scope.slots[v.Value]
+		return c.Scope.Slots[v.Value]
 	}
 	n := createNode{slot: c.slotOf(el.Variable, fresh), labels: c.createdLabels(el.Labels), props: c.createdProps(el.Properties)}
 	if merging {
@@ -128,32 +132,32 @@ func nameOf(n *ast.NodePattern) string {
 	return n.Variable.Value
 }
 
-func (c *compiler) createdLabels(l ast.LabelExpr) []func(*run, frame) ([]string, error) {
+func (c *compiler) createdLabels(l ast.LabelExpr) []func(*eval.Run, eval.Frame) ([]string, error) {
 	switch l := l.(type) {
 	case nil:
 		return nil
 	case *ast.LabelName:
 		names := []string{l.Name}
-		return []func(*run, frame) ([]string, error){func(*run, frame) ([]string, error) { return names, nil }}
+		return []func(*eval.Run, eval.Frame) ([]string, error){func(*eval.Run, eval.Frame) ([]string, error) { return names, nil }}
 	case *ast.LabelDynamic:
-		e := c.expr(l.Expr)
-		return []func(*run, frame) ([]string, error){func(r *run, f frame) ([]string, error) { return labelNames(r, f, e) }}
+		e := c.Expr(l.Expr)
+		return []func(*eval.Run, eval.Frame) ([]string, error){func(r *eval.Run, f eval.Frame) ([]string, error) { return eval.LabelNames(r, f, e) }}
 	case *ast.LabelAnd:
-		var out []func(*run, frame) ([]string, error)
+		var out []func(*eval.Run, eval.Frame) ([]string, error)
 		for _, o := range l.Operands {
 			out = append(out, c.createdLabels(o)...)
 		}
 		return out
 	}
-	c.fail(l, "UnexpectedSyntax", "Label expressions in patterns are not allowed in a CREATE clause, but only in a MATCH clause and in expressions")
+	c.Fail(l, "UnexpectedSyntax", "Label expressions in patterns are not allowed in a CREATE clause, but only in a MATCH clause and in expressions")
 	return nil
 }
 
-func (c *compiler) createdProps(e ast.Expr) eval {
+func (c *compiler) createdProps(e ast.Expr) eval.Expr {
 	if e == nil {
 		return nil
 	}
-	return c.expr(e)
+	return c.Expr(e)
 }
 
 func (c *compiler) createdRel(el *ast.RelPattern, fresh map[string]bool) *createRel {
@@ -166,26 +170,26 @@ func (c *compiler) createdRel(el *ast.RelPattern, fresh map[string]bool) *create
 	return rel
 }
 
-func (cr *creation) run(r *run, f frame) error {
+func (cr *creation) run(r *eval.Run, f eval.Frame) error {
 	for _, n := range cr.nodes {
-		if err := r.createNode(f, n); err != nil {
+		if err := makeNode(r, f, n); err != nil {
 			return err
 		}
 	}
 	for _, x := range cr.rels {
-		if err := r.createRel(f, x); err != nil {
+		if err := makeRel(r, f, x); err != nil {
 			return err
 		}
 	}
 	for _, p := range cr.paths {
-		if err := p.build()(r, func(frame) error { return nil })(f); err != nil {
+		if err := p.Build()(r, func(eval.Frame) error { return nil })(f); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (r *run) createNode(f frame, n createNode) error {
+func makeNode(r *eval.Run, f eval.Frame, n createNode) error {
 	var labels []graph.LabelID
 	for _, l := range n.labels {
 		names, err := l(r, f)
@@ -193,11 +197,11 @@ func (r *run) createNode(f frame, n createNode) error {
 			return err
 		}
 		for _, name := range names {
-			id, err := r.graph.EnsureLabel(name)
+			id, err := r.Graph.EnsureLabel(name)
 			if err != nil {
 				return err
 			}
-			if !containsLabel(labels, id) {
+			if !slices.Contains(labels, id) {
 				labels = append(labels, id)
 			}
 		}
@@ -205,7 +209,7 @@ func (r *run) createNode(f frame, n createNode) error {
 	var props *graph.Map
 	if n.props != nil { // before the node is there, so that it cannot see itself
 		var err error
-		if props, err = r.mapValue(f, n.props); err != nil {
+		if props, err = mapValue(r, f, n.props); err != nil {
 			return err
 		}
 		if props == nil {
@@ -215,36 +219,27 @@ func (r *run) createNode(f frame, n createNode) error {
 			return err
 		}
 	}
-	if err := r.keep(nodeBytes); err != nil {
+	if err := r.Keep(eval.NodeBytes); err != nil {
 		return err
 	}
-	id, err := r.graph.CreateNode(labels)
+	id, err := r.Graph.CreateNode(labels)
 	if err != nil {
 		return err
 	}
-	r.counters.NodesCreated++
-	r.counters.LabelsAdded += int64(len(labels))
+	executionOf(r).counters.NodesCreated++
+	executionOf(r).counters.LabelsAdded += int64(len(labels))
 	f[n.slot] = graph.NodeRef(id)
-	return r.setAll(f[n.slot], props)
+	return setAll(r, f[n.slot], props)
 }
 
-func containsLabel(ls []graph.LabelID, l graph.LabelID) bool {
-	for _, x := range ls {
-		if x == l {
-			return true
-		}
-	}
-	return false
-}
-
-func (r *run) createRel(f frame, x createRel) error {
+func makeRel(r *eval.Run, f eval.Frame, x createRel) error {
 	names, err := x.typ(r, f)
 	if err != nil {
 		return err
 	}
 	for _, s := range []int{x.from, x.to} {
 		if f[s].Kind() != graph.KindNode {
-			return r.notAnEnd(f[s], x.name, x.ends[s])
+			return notAnEnd(r, f[s], x.name, x.ends[s])
 		}
 		if f[s].IsVirtual() {
 			return status.New(status.EntityNotFound, "50N42", "A stored relationship cannot end at a virtual node. Use apoc.create.vRelationship.")
@@ -252,7 +247,7 @@ func (r *run) createRel(f frame, x createRel) error {
 	}
 	var props *graph.Map
 	if x.props != nil {
-		if props, err = r.mapValue(f, x.props); err != nil {
+		if props, err = mapValue(r, f, x.props); err != nil {
 			return err
 		}
 		if props == nil {
@@ -262,27 +257,27 @@ func (r *run) createRel(f frame, x createRel) error {
 			return err
 		}
 	}
-	t, err := r.graph.EnsureType(names[0])
+	t, err := r.Graph.EnsureType(names[0])
 	if err != nil {
 		return err
 	}
-	if err := r.keep(relBytes); err != nil {
+	if err := r.Keep(eval.RelBytes); err != nil {
 		return err
 	}
-	id, err := r.graph.CreateRel(t, f[x.from].NodeID(), f[x.to].NodeID())
+	id, err := r.Graph.CreateRel(t, f[x.from].NodeID(), f[x.to].NodeID())
 	if err != nil {
 		return err
 	}
-	r.counters.RelsCreated++
+	executionOf(r).counters.RelsCreated++
 	f[x.slot] = graph.RelRef(id)
-	return r.setAll(f[x.slot], props)
+	return setAll(r, f[x.slot], props)
 }
 
 // mapValue evaluates e to the properties of a map, node or relationship; nil for null.
-func (r *run) mapValue(f frame, e eval) (*graph.Map, error) {
+func mapValue(r *eval.Run, f eval.Frame, e eval.Expr) (*graph.Map, error) {
 	v, err := e(r, f)
 	if err != nil || v.IsNull() {
 		return nil, err
 	}
-	return r.context.Properties(v)
+	return r.Context.Properties(v)
 }

@@ -15,6 +15,7 @@ import (
 
 	"graticule/cypher/ast"
 	"graticule/cypher/fn"
+	"graticule/cypher/internal/eval"
 	"graticule/graph"
 	"graticule/internal/csv"
 	"graticule/internal/safeurl"
@@ -30,14 +31,14 @@ const (
 // loadCSV compiles LOAD CSV: a row for each record of a file below the import
 // folder, or of an HTTP(S) resource.
 func (c *compiler) loadCSV(l *ast.LoadCSV) stage {
-	c.serial = true
-	source := c.expr(l.URL)
-	var terminator eval
+	c.Serial = true
+	source := c.Expr(l.URL)
+	var terminator eval.Expr
 	if l.FieldTerminator != nil {
-		terminator = c.expr(l.FieldTerminator)
+		terminator = c.Expr(l.FieldTerminator)
 	}
-	slot := c.bind(l.Variable.Value, anyVar)
-	return flat(func(r *run, f frame, emit func() error) (err error) {
+	slot := c.Bind(l.Variable.Value, eval.AnyVar)
+	return flat(func(r *eval.Run, f eval.Frame, emit func() error) (err error) {
 		v, err := source(r, f)
 		if err != nil {
 			return err
@@ -57,17 +58,17 @@ func (c *compiler) loadCSV(l *ast.LoadCSV) stage {
 			comma, _ = utf8.DecodeRuneInString(t.AsString())
 		}
 		defer func() {
-			if cause := r.check(); err != nil && cause != nil {
+			if cause := r.Check(); err != nil && cause != nil {
 				err = cause // the reader was ended with the statement
 			}
 		}()
-		in, err := openCSV(r.ctx, r.env.Imports, v.AsString(), Request{})
+		in, err := openCSV(r.Ctx, executionOf(r).env.Imports, v.AsString(), Request{})
 		if err != nil {
 			return err
 		}
 		defer in.Close()
-		r.csvFile = v.AsString()
-		defer func() { r.csvFile, r.csvLine = "", 0 }()
+		r.CSVFile = v.AsString()
+		defer func() { r.CSVFile, r.CSVLine = "", 0 }()
 		plain, err := decompressed(in)
 		if err != nil {
 			return status.New(status.ExternalResourceFailed, "50N42", "Cannot load from URL '%s': %v", safeurl.Text(v.AsString()), err)
@@ -80,9 +81,9 @@ func (c *compiler) loadCSV(l *ast.LoadCSV) stage {
 }
 
 // readCSV gives each record after the headers as a list or a map.
-func readCSV(r *run, in io.Reader, comma rune, headers bool, emit func(graph.Value) error) error {
+func readCSV(r *eval.Run, in io.Reader, comma rune, headers bool, emit func(graph.Value) error) error {
 	records := csv.NewReader(in, comma)
-	records.Strict, records.Backslash = true, !r.env.Imports.StandardQuotes
+	records.Strict, records.Backslash = true, !executionOf(r).env.Imports.StandardQuotes
 	doubts := csvDoubts{run: r, records: records, comma: comma}
 	var names []string
 	for n := int64(1); ; n++ {
@@ -116,17 +117,17 @@ func readCSV(r *run, in io.Reader, comma rune, headers bool, emit func(graph.Val
 			}
 			row = graph.MapOf(m)
 		}
-		if err := r.alive(); err != nil {
+		if err := r.Alive(); err != nil {
 			return err
 		}
-		r.csvLine = n
+		r.CSVLine = n
 		if err := emit(row); err != nil {
-			if err != errClosed && r.csvFailure == "" {
+			if err != errClosed && executionOf(r).csvFailure == "" {
 				last := ""
 				if !records.More() {
 					last = " (which is the last row in the file)"
 				}
-				r.csvFailure = fmt.Sprintf("Failure when processing file '%s' on line %d%s.", strings.TrimPrefix(safeurl.Text(r.csvFile), "file:"), n, last)
+				executionOf(r).csvFailure = fmt.Sprintf("Failure when processing file '%s' on line %d%s.", strings.TrimPrefix(safeurl.Text(r.CSVFile), "file:"), n, last)
 			}
 			return err
 		}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"graticule/cypher/internal/eval"
 	"graticule/cypher/notice"
 	"graticule/internal/csv"
 	"graticule/status"
@@ -17,17 +18,17 @@ const warningsMax = 10
 // csvDoubts warns of input that LOAD CSV accepts, as Neo4j's does, although some of it is lost. Each kind is reported
 // once for a file.
 type csvDoubts struct {
-	run            *run
+	run            *eval.Run
 	records        *csv.Reader
 	comma          rune
 	encoding, wide bool
 }
 
 func (d *csvDoubts) warn(format string, args ...any) {
-	if r := d.run; len(r.warnings) < warningsMax {
-		file, _, _ := strings.Cut(r.csvFile, "?") // the query and the authority may hold credentials
+	if r := d.run; len(executionOf(r).warnings) < warningsMax {
+		file, _, _ := strings.Cut(r.CSVFile, "?") // the query and the authority may hold credentials
 		place := fmt.Sprintf("%s, line %d: ", file[strings.LastIndexAny(file, "/@")+1:], d.records.FirstLine())
-		r.warnings = append(r.warnings, notice.DoubtfulCSV(place+fmt.Sprintf(format, args...)))
+		executionOf(r).warnings = append(executionOf(r).warnings, notice.DoubtfulCSV(place+fmt.Sprintf(format, args...)))
 	}
 }
 
@@ -59,4 +60,4 @@ func (d *csvDoubts) row(fields, columns int) {
 }
 
 // Warnings gives the notifications about the data read so far.
-func (res *Result) Warnings() []status.Notification { return res.run.warnings }
+func (res *Result) Warnings() []status.Notification { return executionOf(res.run).warnings }

@@ -3,36 +3,37 @@ package exec
 import (
 	"graticule/cypher/ast"
 	"graticule/cypher/fn"
+	"graticule/cypher/internal/eval"
 	"graticule/graph"
 )
 
-func (c *compiler) delete(cl *ast.Delete) func(r *run, f frame) error {
+func (c *compiler) delete(cl *ast.Delete) func(r *eval.Run, f eval.Frame) error {
 	for _, e := range cl.Exprs {
 		switch x := e.(type) {
 		case *ast.LabelPredicate:
-			c.fail(x, "InvalidDelete", "DELETE doesn't support removing labels from a node. Try REMOVE.")
+			c.Fail(x, "InvalidDelete", "DELETE doesn't support removing labels from a node. Try REMOVE.")
 		case *ast.Literal:
 			if !x.Value.IsNull() {
-				c.fail(x, "InvalidArgumentType", "Type mismatch: expected Node, Path or Relationship")
+				c.Fail(x, "InvalidArgumentType", "Type mismatch: expected Node, Path or Relationship")
 			}
 		case *ast.Binary, *ast.Comparison:
-			c.fail(x, "InvalidArgumentType", "Type mismatch: expected Node, Path or Relationship")
+			c.Fail(x, "InvalidArgumentType", "Type mismatch: expected Node, Path or Relationship")
 		}
 	}
-	targets, detach := c.exprs(cl.Exprs), cl.Detach
-	return func(r *run, f frame) error {
+	targets, detach := c.Exprs(cl.Exprs), cl.Detach
+	return func(r *eval.Run, f eval.Frame) error {
 		var nodes []graph.NodeID
 		for _, t := range targets {
 			v, err := t(r, f)
 			if err != nil {
 				return err
 			}
-			if err := r.deleteValue(v, &nodes); err != nil {
+			if err := deleteValue(r, v, &nodes); err != nil {
 				return err
 			}
 		}
 		for _, n := range nodes {
-			if err := r.deleteNode(n, detach); err != nil {
+			if err := deleteNode(r, n, detach); err != nil {
 				return err
 			}
 		}
@@ -40,7 +41,7 @@ func (c *compiler) delete(cl *ast.Delete) func(r *run, f frame) error {
 	}
 }
 
-func (r *run) deleteValue(v graph.Value, nodes *[]graph.NodeID) error {
+func deleteValue(r *eval.Run, v graph.Value, nodes *[]graph.NodeID) error {
 	switch v.Kind() {
 	case graph.KindNull:
 		return nil
@@ -48,17 +49,17 @@ func (r *run) deleteValue(v graph.Value, nodes *[]graph.NodeID) error {
 		*nodes = append(*nodes, v.NodeID())
 		return nil
 	case graph.KindRel:
-		if err := r.keep(relBytes); err != nil {
+		if err := r.Keep(eval.RelBytes); err != nil {
 			return err
 		}
-		gone, err := r.graph.DeleteRel(v.RelID())
+		gone, err := r.Graph.DeleteRel(v.RelID())
 		if gone {
-			r.counters.RelsDeleted++
+			executionOf(r).counters.RelsDeleted++
 		}
 		return err
 	case graph.KindPath:
 		for _, x := range v.AsPath().Rels {
-			if err := r.deleteValue(x, nodes); err != nil {
+			if err := deleteValue(r, x, nodes); err != nil {
 				return err
 			}
 		}
@@ -70,10 +71,10 @@ func (r *run) deleteValue(v graph.Value, nodes *[]graph.NodeID) error {
 	return fn.NotOfType(v, "NODE, RELATIONSHIP or PATH", "Expected a Node, Relationship or Path, but got a %v", v.Kind())
 }
 
-func (r *run) deleteNode(id graph.NodeID, detach bool) error {
+func deleteNode(r *eval.Run, id graph.NodeID, detach bool) error {
 	if detach {
 		var rels []graph.RelID
-		err := r.expandAll(id, graph.Both, nil, func(a *graph.Adjacency) error {
+		err := r.ExpandAll(id, graph.Both, nil, func(a *graph.Adjacency) error {
 			rels = append(rels, a.Rel...)
 			return nil
 		})
@@ -81,24 +82,24 @@ func (r *run) deleteNode(id graph.NodeID, detach bool) error {
 			return err
 		}
 		for _, rel := range rels {
-			if err := r.keep(relBytes); err != nil {
+			if err := r.Keep(eval.RelBytes); err != nil {
 				return err
 			}
-			gone, err := r.graph.DeleteRel(rel)
+			gone, err := r.Graph.DeleteRel(rel)
 			if err != nil {
 				return err
 			}
 			if gone {
-				r.counters.RelsDeleted++
+				executionOf(r).counters.RelsDeleted++
 			}
 		}
 	}
-	if err := r.keep(nodeBytes); err != nil {
+	if err := r.Keep(eval.NodeBytes); err != nil {
 		return err
 	}
-	gone, err := r.graph.DeleteNode(id)
+	gone, err := r.Graph.DeleteNode(id)
 	if gone {
-		r.counters.NodesDeleted++
+		executionOf(r).counters.NodesDeleted++
 	}
 	return err
 }

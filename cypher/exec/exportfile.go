@@ -20,11 +20,11 @@ type ExportFile struct {
 }
 
 // MayExport tells whether procedures may write files.
-func (c *ProcedureContext) MayExport() bool { return c.run.env.Imports.Export }
+func (c *ProcedureContext) MayExport() bool { return executionOf(c.run).env.Imports.Export }
 
 // Create begins a file by its path below the import folder, which nothing leads out of, symbolic links included.
 func (c *ProcedureContext) Create(name string) (_ *ExportFile, err error) {
-	to := c.run.env.Imports
+	to := executionOf(c.run).env.Imports
 	f := &ExportFile{name: strings.TrimPrefix(path.Clean("/"+name), "/")}
 	switch {
 	case to.Refused != nil:

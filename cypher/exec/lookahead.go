@@ -3,6 +3,7 @@ package exec
 import (
 	"slices"
 
+	"graticule/cypher/internal/eval"
 	"graticule/cypher/internal/logical"
 	"graticule/graph"
 )
@@ -37,7 +38,7 @@ type invocation struct {
 }
 
 // each puts the rows of the invocation into f, one by one.
-func (c *invocation) each(r *run, x *remote, f frame, emit func() error) error {
+func (c *invocation) each(r *eval.Run, x *remote, f eval.Frame, emit func() error) error {
 	if c.err != nil {
 		return c.err
 	}
@@ -60,7 +61,7 @@ func (c *invocation) each(r *run, x *remote, f frame, emit func() error) error {
 		for i, slot := range x.results {
 			f[slot] = row[i]
 		}
-		if err := r.alive(); err != nil {
+		if err := r.Alive(); err != nil {
 			return err
 		}
 		if err := emit(); err != nil {
@@ -73,19 +74,19 @@ func (c *invocation) each(r *run, x *remote, f frame, emit func() error) error {
 // startedAhead holds the invocations of some fragments for a batch of rows. Each constituent gets one statement for each
 // fragment, and all of them run at once. The operators then run row by row as usual, and find their results waiting.
 type startedAhead struct {
-	r           *run
+	r           *eval.Run
 	remotes     []*remote
 	invocations [][]invocation // by fragment and row
 	streams     []*fragmentStream
 }
 
 // startAhead returns nil if there are no fragments.
-func (r *run) startAhead(remotes []*remote, rows []frame) *startedAhead {
+func startAhead(r *eval.Run, remotes []*remote, rows []eval.Frame) *startedAhead {
 	if len(remotes) == 0 {
 		return nil
 	}
-	if r.ahead == nil {
-		r.ahead = map[*remote]*invocation{}
+	if executionOf(r).ahead == nil {
+		executionOf(r).ahead = map[*remote]*invocation{}
 	}
 	a := &startedAhead{r: r, remotes: remotes}
 	for _, x := range remotes {
@@ -94,9 +95,9 @@ func (r *run) startAhead(remotes []*remote, rows []frame) *startedAhead {
 	return a
 }
 
-func (a *startedAhead) start(x *remote, rows []frame) []invocation {
+func (a *startedAhead) start(x *remote, rows []eval.Frame) []invocation {
 	r, calls, first := a.r, make([]invocation, len(rows)), 0
-	if started := r.ahead[x]; started != nil { // by an enclosing operator
+	if started := executionOf(r).ahead[x]; started != nil { // by an enclosing operator
 		calls[0], first = *started, 1
 	}
 	var graphs []string
@@ -132,7 +133,7 @@ func (a *startedAhead) at(i int) {
 		return
 	}
 	for k, x := range a.remotes {
-		a.r.ahead[x] = &a.invocations[k][i]
+		executionOf(a.r).ahead[x] = &a.invocations[k][i]
 	}
 }
 
@@ -141,7 +142,7 @@ func (a *startedAhead) close() {
 		return
 	}
 	for _, x := range a.remotes {
-		delete(a.r.ahead, x)
+		delete(executionOf(a.r).ahead, x)
 	}
 	for _, s := range a.streams {
 		s.close()
@@ -149,7 +150,7 @@ func (a *startedAhead) close() {
 }
 
 // subquery compiles the body of a CALL. On a composite database it notes the fragments that the incoming row decides.
-func (c *compiler) subquery(cl *logical.Apply, outer *scope) *queryPlan {
+func (c *compiler) subquery(cl *logical.Apply, outer *eval.Scope) *queryPlan {
 	cut := c.cutting
 	if cut == nil {
 		return c.query(cl.Body, !cl.Scoped)
@@ -157,7 +158,7 @@ func (c *compiler) subquery(cl *logical.Apply, outer *scope) *queryPlan {
 	for _, part := range cl.Query.Parts {
 		cut.callers[part] = outer
 	}
-	before, width := len(cut.remotes), c.width
+	before, width := len(cut.remotes), c.Width
 	plan := c.query(cl.Body, !cl.Scoped)
 	decided := slices.DeleteFunc(slices.Clone(cut.remotes[before:]), func(x *remote) bool { return x.needs > width })
 	if i := slices.IndexFunc(decided, func(x *remote) bool { return x.writes }); i >= 0 {
@@ -176,7 +177,7 @@ func (c *compiler) subquery(cl *logical.Apply, outer *scope) *queryPlan {
 
 // independent returns the fragments that can start with the statement.
 func (c *compiler) independent() []*remote {
-	if c.cutting == nil || c.writes || c.alone || len(c.cutting.remotes) < 2 {
+	if c.cutting == nil || c.Writes || c.alone || len(c.cutting.remotes) < 2 {
 		return nil
 	}
 	return slices.DeleteFunc(c.cutting.remotes, func(x *remote) bool { return x.needs > 0 })
@@ -187,9 +188,9 @@ func (q *queryPlan) batching(apply stage) stage {
 	if len(q.ahead) == 0 {
 		return apply
 	}
-	return func(r *run, next sink, enough *errEnough) sink {
+	return func(r *eval.Run, next eval.Sink, enough *eval.Enough) eval.Sink {
 		s := &aheadSink{r: r, remotes: q.ahead, apply: apply(r, next, enough), enough: enough, bytesMax: aheadBytes}
-		for _, limit := range []int64{r.account.Limit, r.account.Pool.limit()} {
+		for _, limit := range []int64{executionOf(r).account.Limit, executionOf(r).account.Pool.limit()} {
 			if limit > 0 {
 				s.bytesMax = min(s.bytesMax, limit/8)
 			}
@@ -206,34 +207,34 @@ func (p *MemoryPool) limit() int64 {
 }
 
 type aheadSink struct {
-	r       *run
+	r       *eval.Run
 	remotes []*remote
-	apply   sink
-	enough  *errEnough
+	apply   eval.Sink
+	enough  *eval.Enough
 
-	rows           []frame
+	rows           []eval.Frame
 	rowsMax        int
 	held, bytesMax int64
 }
 
-func (s *aheadSink) push(f frame) error {
+func (s *aheadSink) Push(f eval.Frame) error {
 	if s.rowsMax == 0 {
 		s.rowsMax = aheadRows
 		if n := s.remotes[0].expected(s.r, f); n >= 0 {
 			s.rowsMax = int(min(max(n, aheadRowsMin), aheadRows))
 		}
 	}
-	var before frame
+	var before eval.Frame
 	if len(s.rows) > 0 {
 		before = s.rows[len(s.rows)-1]
 	}
-	size := frameSize(f, before)
+	size := eval.FrameSize(f, before)
 	for _, x := range s.remotes { // what is sent is a copy for each row, even of a value that rows share
 		for _, slot := range x.imports {
-			size += valueSize(f[slot])
+			size += eval.ValueSize(f[slot])
 		}
 	}
-	if err := s.r.grow(size); err != nil {
+	if err := s.r.Grow(size); err != nil {
 		return err
 	}
 	s.rows, s.held = append(s.rows, slices.Clone(f)), s.held+size
@@ -249,27 +250,27 @@ func (s *aheadSink) flush() error {
 	if s.rows, s.held = nil, 0; len(rows) == 0 {
 		return nil
 	}
-	defer s.r.shrink(held)
-	ahead := s.r.startAhead(s.remotes, rows)
+	defer s.r.Shrink(held)
+	ahead := startAhead(s.r, s.remotes, rows)
 	defer ahead.close()
 	for i, f := range rows {
 		ahead.at(i)
-		if err := s.apply.push(f); err != nil {
+		if err := s.apply.Push(f); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (s *aheadSink) done() error {
+func (s *aheadSink) Done() error {
 	if err := s.flush(); err != nil && err != error(s.enough) {
 		return err
 	}
-	return s.apply.done()
+	return s.apply.Done()
 }
 
 // endAtGraphChange ends the batch of IN TRANSACTIONS before a row that writes to another constituent.
-func (s *batchSink) endAtGraphChange(f frame) error {
+func (s *batchSink) endAtGraphChange(f eval.Frame) error {
 	if s.plan.writer == nil {
 		return nil
 	}

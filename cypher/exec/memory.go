@@ -2,13 +2,13 @@ package exec
 
 import (
 	"errors"
-	"fmt"
 	"runtime"
 	"runtime/metrics"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"graticule/cypher/internal/eval"
 	"graticule/graph"
 	"graticule/internal/headroom"
 	"graticule/status"
@@ -181,7 +181,7 @@ func (a *Account) Take(n int64) error {
 		return a.takeShared(n)
 	}
 	if a.Limit > 0 && a.used+n > a.Limit {
-		return outOfMemory(n, a.Limit, a.used, "db.memory.transaction.max")
+		return eval.OutOfMemory(n, a.Limit, a.used, "db.memory.transaction.max")
 	}
 	if a.Pool != nil && a.used+n > a.reserved {
 		more := a.used + n - a.reserved + min(memoryChunk, a.used+n) // small ones take little beside
@@ -229,7 +229,7 @@ func (a *Account) Room(n int64) error {
 		return a.shared.room(n)
 	}
 	if a.Limit > 0 && a.used+n > a.Limit {
-		return outOfMemory(n, a.Limit, a.used, "db.memory.transaction.max")
+		return eval.OutOfMemory(n, a.Limit, a.used, "db.memory.transaction.max")
 	}
 	if a.Pool != nil {
 		return a.Pool.Room(n)
@@ -290,35 +290,14 @@ func (s *sharedAccount) give(n int64) {
 	s.of.Give(n)
 }
 
-// errMemory is what errors.Is finds in an error of no room.
-var errMemory = errors.New("no memory is left for this")
-
-type memoryError struct {
-	told   *status.Error
-	shared bool // other transactions count against the limit too
-}
-
 // SharedMemoryShort reports whether err is about memory that other transactions may be holding.
 func SharedMemoryShort(err error) bool {
-	var e memoryError
-	return errors.As(err, &e) && e.shared
+	var e eval.MemoryError
+	return errors.As(err, &e) && e.Shared
 }
 
 func shortage(more, limit, used int64, setting string) error {
-	return memoryError{told: status.As(outOfMemory(more, limit, used, setting)), shared: more <= limit}
-}
-
-// Error gives what the client is told.
-func (e memoryError) Error() string { return e.told.Error() }
-
-// Is tells that the error is one of no room.
-func (memoryError) Is(target error) bool { return target == errMemory }
-
-// Unwrap gives what the client is told.
-func (e memoryError) Unwrap() error { return e.told }
-
-func outOfMemory(more, limit, used int64, setting string) error {
-	return memoryError{told: status.New(status.MemoryPoolOutOfMemory, "50N42", "The allocation of an extra %s would use more than the limit %s. Currently using %s. %s threshold reached", mebibytes(more), mebibytes(limit), mebibytes(used), setting)}
+	return eval.MemoryError{Told: status.As(eval.OutOfMemory(more, limit, used, setting)), Shared: more <= limit}
 }
 
 // Excess gives the error of a statement that a panic has ended because of a list or map
@@ -331,7 +310,22 @@ func Excess(panicked any) error {
 	case e.Size == 0:
 		return status.New(status.ArgumentError, "50N42", "The statement makes a value in which lists and maps lie more than %d levels deep within each other; make it flatter", graph.DepthMax)
 	}
-	return outOfMemory(int64(e.Size), int64(e.Max), 0, "dbms.memory.transaction.total.max")
+	return eval.OutOfMemory(int64(e.Size), int64(e.Max), 0, "dbms.memory.transaction.total.max")
 }
 
-func mebibytes(n int64) string { return fmt.Sprintf("%.1f MiB", float64(n)/(1<<20)) }
+// share is how many bytes one operator may hold before it goes on in files.
+func (a *Account) share() int64 {
+	least := int64(1) << 62
+	if a.Limit > 0 {
+		least = a.Limit / 3
+	}
+	for p := a.Pool; p != nil; p = p.Parent {
+		if p.Limit > 0 {
+			least = min(least, p.Limit/4)
+		}
+	}
+	return least
+}
+
+// SizeOf gives about how many bytes a copy of row takes.
+func SizeOf(row []graph.Value) int64 { return eval.FrameSize(row, nil) }

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"graticule/cypher/ast"
+	"graticule/cypher/internal/eval"
+	"graticule/cypher/internal/match"
 	"graticule/graph"
 	"graticule/status"
 )
@@ -35,41 +37,41 @@ func (t *mergedText) refuseNull(props *graph.Map) error {
 
 // mergeCheck is a property that is known before MERGE looks for the pattern.
 type mergeCheck struct {
-	property propEquals
+	property match.PropEquals
 	text     *mergedText
 }
 
 // check fails when the property is null.
-func (m mergeCheck) check(r *run, f frame) error {
-	v, err := m.property.value(r, f)
+func (m mergeCheck) check(r *eval.Run, f eval.Frame) error {
+	v, err := m.property.Value(r, f)
 	if err != nil || !v.IsNull() {
 		return err
 	}
-	return m.text.null(m.property.key)
+	return m.text.null(m.property.Key)
 }
 
 // mergeChecks gives the properties of a pattern of MERGE that are known before it is
 // looked for. The others are looked at when they are set.
-func mergeChecks(p *pattern) []mergeCheck {
+func mergeChecks(p *match.Pattern) []mergeCheck {
 	var out []mergeCheck
-	add := func(known []propEquals, text *mergedText) {
+	add := func(known []match.PropEquals, text *mergedText) {
 		for _, e := range known {
 			out = append(out, mergeCheck{e, text})
 		}
 	}
-	for _, n := range p.nodes {
-		add(n.props, mergedNode(labelsText(n.labels)))
+	for _, n := range p.Nodes {
+		add(n.Props, mergedNode(labelsText(n.Labels)))
 	}
-	for _, x := range p.rels {
+	for _, x := range p.Rels {
 		types := ""
-		if len(x.types) == 1 {
-			types = ":" + x.types[0]
+		if len(x.Types) == 1 {
+			types = ":" + x.Types[0]
 		}
-		from, to := x.from, x.to
-		if x.direction == graph.Incoming {
+		from, to := x.From, x.To
+		if x.Direction == graph.Incoming {
 			from, to = to, from
 		}
-		add(x.props, mergedRel(from.name, types, to.name))
+		add(x.Props, mergedRel(from.Name, types, to.Name))
 	}
 	return out
 }
@@ -94,25 +96,25 @@ func labelsText(l ast.LabelExpr) string {
 	return ""
 }
 
-// unmet gives an error if several uniqueness constraints hold for a node that MERGE
+// checkUnmet gives an error if several uniqueness constraints hold for a node that MERGE
 // has not found, and those together name no single node: one with some of its
 // properties is there, and another one, or none, has the rest.
-func (n *patternNode) unmet(r *run, f frame) error {
-	if n.bound || len(n.props)+len(n.must) < 3 {
+func checkUnmet(n *match.Node, r *eval.Run, f eval.Frame) error {
+	if n.Bound || len(n.Props)+len(n.Must) < 3 {
 		return nil
 	}
 	var first []graph.NodeID
 	seen := false
-	for _, idx := range r.indexes() {
-		if idx.Constraint == "" || idx.Relationship || !slices.Contains(n.must, idx.Labels[0]) {
+	for _, idx := range r.Indexes() {
+		if idx.Constraint == "" || idx.Relationship || !slices.Contains(n.Must, idx.Labels[0]) {
 			continue
 		}
-		found, covered, err := n.having(r, f, idx)
+		found, covered, err := nodesHaving(n, r, f, idx)
 		if err != nil {
 			return err
 		}
 		if covered && seen && !slices.Equal(first, found) {
-			name := cmp.Or(n.name, "  UNNAMED0")
+			name := cmp.Or(n.Name, "  UNNAMED0")
 			return status.New(status.ConstraintValidationFailed, "", "Merge did not find a matching node %s and can not create a new node due to conflicts with existing unique nodes", name).
 				With("22G03", status.Because("22N41", "The 'MERGE' clause did not find a matching node `%s` and cannot create a new node due to conflicts with existing uniqueness constraints.", name))
 		}
@@ -123,27 +125,27 @@ func (n *patternNode) unmet(r *run, f frame) error {
 	return nil
 }
 
-// having gives the nodes with the values that n has for the properties of an index;
+// nodesHaving gives the nodes with the values that n has for the properties of an index;
 // covered tells whether it has one for each.
-func (n *patternNode) having(r *run, f frame, idx graph.Index) (found []graph.NodeID, covered bool, err error) {
-	label, ok := r.graph.Label(idx.Labels[0])
+func nodesHaving(n *match.Node, r *eval.Run, f eval.Frame, idx graph.Index) (found []graph.NodeID, covered bool, err error) {
+	label, ok := r.Graph.Label(idx.Labels[0])
 	if !ok {
 		return nil, false, nil
 	}
 	keys, values := make([]graph.KeyID, len(idx.Properties)), make([]graph.Value, len(idx.Properties))
 	for i, name := range idx.Properties {
-		at := slices.IndexFunc(n.props, func(p propEquals) bool { return p.key == name })
+		at := slices.IndexFunc(n.Props, func(p match.PropEquals) bool { return p.Key == name })
 		if at < 0 {
 			return nil, false, nil
 		}
-		if keys[i], ok = r.graph.Key(name); !ok {
+		if keys[i], ok = r.Graph.Key(name); !ok {
 			return nil, true, nil
 		}
-		if values[i], err = n.props[at].value(r, f); err != nil {
+		if values[i], err = n.Props[at].Value(r, f); err != nil {
 			return nil, false, err
 		}
 	}
-	found, err = r.graph.FindNodes([]graph.LabelID{label}, keys, values, nil)
+	found, err = r.Graph.FindNodes([]graph.LabelID{label}, keys, values, nil)
 	return found, true, err
 }
 

@@ -11,6 +11,9 @@ import (
 	"sync/atomic"
 
 	"graticule/cypher/fn"
+	"graticule/cypher/internal/eval"
+	"graticule/cypher/internal/match"
+	"graticule/cypher/internal/project"
 	"graticule/graph"
 )
 
@@ -55,19 +58,19 @@ func (w *Workers) give(n int) { w.busy.Add(-int64(n)) }
 func (w *Workers) Helped() int64 { return w.helped.Load() }
 
 // worthwhile tells whether a plan makes enough rows to be helped.
-func (w *Workers) worthwhile(ops []op) bool {
+func (w *Workers) worthwhile(ops []match.Op) bool {
 	least := w.Rows
 	if least == 0 {
 		least = parallelRows
 	}
-	return slices.ContainsFunc(ops, func(o op) bool { return o.rows >= least })
+	return slices.ContainsFunc(ops, func(o match.Op) bool { return o.Rows >= least })
 }
 
 // teamwork is a MATCH that several cores may carry out.
 type teamwork struct {
-	r      *run
-	ops    []op
-	groups *groupSink
+	r      *eval.Run
+	ops    []match.Op
+	groups *project.GroupSink
 }
 
 // splits are the steps a plan may begin with, by name: each asks for one cursor.
@@ -76,19 +79,19 @@ var splits = map[string]bool{"AllNodesScan": true, "NodeByLabelScan": true, "Int
 
 // severalCores tells how p and the groups of its rows are made on several cores;
 // nil when they are not.
-func severalCores(r *run, p *pattern, ops []op, groups *groupSink) *teamwork {
-	if r.env.Workers == nil || r.env.Workers.Limit < 1 || r.env.Host == nil || r.serial || r.writes || r.profile != nil || r.depth > 0 || groups.first != nil || groups.p.inexact.Load() {
+func severalCores(r *eval.Run, p *match.Pattern, ops []match.Op, groups *project.GroupSink) *teamwork {
+	if executionOf(r).env.Workers == nil || executionOf(r).env.Workers.Limit < 1 || executionOf(r).env.Host == nil || executionOf(r).serial || r.Writes || r.Profile != nil || executionOf(r).depth > 0 || groups.First != nil || groups.P.Inexact.Load() {
 		return nil
 	}
-	for _, a := range groups.p.aggs {
-		if !fn.Mergeable[a.name] || a.p != nil || a.distinct && a.name != "count" {
+	for _, a := range groups.P.Aggs {
+		if !fn.Mergeable[a.Name] || a.P != nil || a.Distinct && a.Name != "count" {
 			return nil
 		}
 	}
-	if slices.ContainsFunc(ops, func(o op) bool { return strings.HasSuffix(o.name, "HashJoin") || o.name == "CartesianProduct" }) { // each worker would make the table
+	if slices.ContainsFunc(ops, func(o match.Op) bool { return strings.HasSuffix(o.Name, "HashJoin") || o.Name == "CartesianProduct" }) { // each worker would make the table
 		return nil
 	}
-	if len(ops) == 0 || !splits[ops[0].name] || !r.env.Workers.worthwhile(ops) || slices.ContainsFunc(p.rels, func(x *patternRel) bool { return len(x.types) > 1 }) {
+	if len(ops) == 0 || !splits[ops[0].Name] || !executionOf(r).env.Workers.worthwhile(ops) || slices.ContainsFunc(p.Rels, func(x *match.Rel) bool { return len(x.Types) > 1 }) {
 		return nil
 	}
 	return &teamwork{r: r, ops: ops, groups: groups}
@@ -96,9 +99,9 @@ func severalCores(r *run, p *pattern, ops []op, groups *groupSink) *teamwork {
 
 // run carries the MATCH out from f when workers are free. done=false means that
 // nothing was done.
-func (t *teamwork) run(f frame) (done bool, err error) {
-	s, pool := t.groups, t.r.env.Workers
-	if t.r.weight > 1 || s.place > 0 || len(s.order) > 0 || s.late != nil {
+func (t *teamwork) run(f eval.Frame) (done bool, err error) {
+	s, pool := t.groups, executionOf(t.r).env.Workers
+	if t.r.Weight > 1 || s.Place > 0 || len(s.Order) > 0 || s.Late != nil {
 		return false, nil // there are groups of earlier rows
 	}
 	helpers := pool.take(pool.Limit)
@@ -106,12 +109,12 @@ func (t *teamwork) run(f frame) (done bool, err error) {
 		return false, nil
 	}
 	defer pool.give(helpers)
-	ctx, cancel := context.WithCancelCause(t.r.ctx)
+	ctx, cancel := context.WithCancelCause(t.r.Ctx)
 	defer cancel(nil)
-	scan, account := &sharedScan{}, &sharedAccount{of: t.r.account}
+	scan, account := &sharedScan{}, &sharedAccount{of: executionOf(t.r).account}
 	workers := make([]*worker, 0, helpers+1)
 	for range helpers + 1 {
-		g := t.r.env.Host.Share()
+		g := executionOf(t.r).env.Host.Share()
 		if g == nil {
 			return false, nil
 		}
@@ -119,13 +122,13 @@ func (t *teamwork) run(f frame) (done bool, err error) {
 	}
 	defer func() {
 		for _, w := range workers {
-			w.run.giveBack()
+			w.run.GiveBack()
 			w.account.Close()
 		}
 	}()
 	var wg sync.WaitGroup
 	for _, w := range workers[1:] {
-		w.run.helps = true
+		w.run.Helps = true
 		wg.Go(func() { w.carryOut(f, cancel) })
 	}
 	workers[0].carryOut(f, cancel)
@@ -133,7 +136,7 @@ func (t *teamwork) run(f frame) (done bool, err error) {
 	if err := scan.close(); err != nil {
 		return true, err
 	}
-	if err := t.r.check(); err != nil {
+	if err := t.r.Check(); err != nil {
 		return true, err
 	}
 	for _, w := range workers {
@@ -141,7 +144,7 @@ func (t *teamwork) run(f frame) (done bool, err error) {
 		case w.panicked != nil:
 			panic(w.panicked)
 		case errors.Is(w.err, fn.ErrInexact) || errors.Is(w.err, errNotSplit):
-			s.p.inexact.Store(true)
+			s.P.Inexact.Store(true)
 		}
 	}
 	for _, w := range workers {
@@ -150,41 +153,41 @@ func (t *teamwork) run(f frame) (done bool, err error) {
 		}
 	}
 	for _, w := range workers {
-		if exact, err := s.absorb(w.groups); err != nil || !exact {
-			s.forget()
-			return false, t.r.check()
+		if exact, err := s.Absorb(w.groups); err != nil || !exact {
+			s.Forget()
+			return false, t.r.Check()
 		}
 	}
-	s.settleOrder()
+	s.SettleOrder()
 	pool.helped.Add(1)
 	return true, nil
 }
 
 // worker is one of those that carry out a MATCH.
 type worker struct {
-	run      *run
+	run      *eval.Run
 	graph    *morsels
 	account  *Account
-	groups   *groupSink
-	ops      []op
+	groups   *project.GroupSink
+	ops      []match.Op
 	err      error
 	panicked any
 }
 
 func (t *teamwork) worker(ctx context.Context, g *morsels, account *sharedAccount) *worker {
-	env := *t.r.env
+	env := *executionOf(t.r).env
 	env.Graph, env.Account, env.Disk, env.Workers = g, account.worker(), nil, nil
 	r := newRun(ctx, &env)
-	r.params, r.context.Version, r.width, r.serial = t.r.params, t.r.context.Version, t.r.width, true
-	r.base, r.csvFile, r.csvLine = slices.Clone(t.r.base), t.r.csvFile, t.r.csvLine
-	w := &worker{run: r, graph: g, account: env.Account, ops: t.ops, groups: newGroupSink(r, t.groups.p, nil, nil)}
-	w.groups.parted = true
-	g.place = &w.groups.place
+	r.Params, r.Context.Version, r.Width, executionOf(r).serial = t.r.Params, t.r.Context.Version, t.r.Width, true
+	r.Base, r.CSVFile, r.CSVLine = slices.Clone(t.r.Base), t.r.CSVFile, t.r.CSVLine
+	w := &worker{run: r, graph: g, account: env.Account, ops: t.ops, groups: project.NewGroupSink(r, t.groups.P, nil, nil)}
+	w.groups.Parted = true
+	g.place = &w.groups.Place
 	return w
 }
 
 // carryOut groups the rows of some pieces of the scan.
-func (w *worker) carryOut(f frame, cancel context.CancelCauseFunc) {
+func (w *worker) carryOut(f eval.Frame, cancel context.CancelCauseFunc) {
 	defer func() {
 		if x := recover(); x != nil {
 			if w.err = Excess(x); w.err == nil {
@@ -195,8 +198,8 @@ func (w *worker) carryOut(f frame, cancel context.CancelCauseFunc) {
 			cancel(errOthers)
 		}
 	}()
-	defer w.groups.cols.release()
-	solve := w.run.solver(w.ops, w.groups.push, w.groups.pushChunk)
+	defer w.groups.Cols.Release()
+	solve := match.Solver(w.run, w.ops, w.groups.Push, w.groups.PushChunk)
 	if w.err = solve(slices.Clone(f)); w.err == nil && !w.graph.opened {
 		w.err = errNotSplit
 	}
@@ -318,7 +321,7 @@ func (p nodePieces) Next(buf []graph.NodeID) (int, error) {
 	p.scan.mu.Lock()
 	defer p.scan.mu.Unlock()
 	// The pieces are the chunks of one worker, since the order of rows may depend on where chunks end.
-	size := min(len(buf), firstChunkRows<<min(p.scan.piece, 16))
+	size := min(len(buf), eval.FirstChunkRows<<min(p.scan.piece, 16))
 	p.begins()
 	return p.scan.nodes.Next(buf[:size])
 }
@@ -338,3 +341,6 @@ func (p relPieces) Next(ids []graph.RelID, ends []graph.RelEnds) (int, error) {
 
 // Close leaves the scan to the others.
 func (p relPieces) Close() error { return nil }
+
+// SizesPieces says that the cursor lets its pieces grow by itself.
+func (nodePieces) SizesPieces() {}

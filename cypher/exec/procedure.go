@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"graticule/cypher/ast"
+	"graticule/cypher/internal/eval"
 	"graticule/graph"
 	"graticule/status"
 )
@@ -42,18 +43,18 @@ func (p *Procedure) In(version int) *Procedure {
 }
 
 // rows calls the procedure and passes its rows to emit.
-func (p *Procedure) rows(r *run, yields *[]string, args []graph.Value, emit func(row []graph.Value) error) error {
-	if r.env.inBatch && p.Batches && strings.HasPrefix(p.Name, "apoc.periodic.") {
+func (p *Procedure) rows(r *eval.Run, yields *[]string, args []graph.Value, emit func(row []graph.Value) error) error {
+	if executionOf(r).env.inBatch && p.Batches && strings.HasPrefix(p.Name, "apoc.periodic.") {
 		return nestedBatches(p.Name)
 	}
 	if p.Stream != nil {
-		c := r.procedureContext()
+		c := newProcedureContext(r)
 		c.yields = yields
 		return p.Stream(c, args, emit)
 	}
-	kept := r.kept
-	rows, err := p.Call(r.procedureContext(), args)
-	defer r.shrink(r.kept - kept)
+	kept := r.Kept
+	rows, err := p.Call(newProcedureContext(r), args)
+	defer r.Shrink(r.Kept - kept)
 	if err != nil {
 		return p.failure(err)
 	}
@@ -71,7 +72,7 @@ type ProcedureContext struct {
 	Graph   Graph
 	Server  any
 
-	run    *run
+	run    *eval.Run
 	reads  bool      // and must not write
 	yields *[]string // the outputs that the query takes; nil when not known
 }
@@ -82,11 +83,11 @@ func (c *ProcedureContext) Yields(output string) bool {
 }
 
 // Version is that of the language in which the procedure was called.
-func (c *ProcedureContext) Version() int { return c.run.context.Version }
+func (c *ProcedureContext) Version() int { return c.run.Context.Version }
 
 // Show runs a SHOW or TERMINATE command that stands within a query.
 func (c *ProcedureContext) Show(cmd ast.Command) (columns []string, rows [][]graph.Value, err error) {
-	return c.run.env.Show(c.Context, cmd)
+	return executionOf(c.run).env.Show(c.Context, cmd)
 }
 
 // writes tells whether a procedure changes the graph.
@@ -145,40 +146,40 @@ func (p *Procedure) wrongArity(n int) *status.Error {
 type Procedures map[string]*Procedure
 
 func (c *compiler) callProcedure(cl *ast.CallProcedure, standalone bool) (stage, *chain) {
-	c.serial = true
-	p := c.procs[strings.ToLower(cl.Name.Value)].In(c.version)
+	c.Serial = true
+	p := c.procs[strings.ToLower(cl.Name.Value)].In(c.Version)
 	if p == nil || p.Name != cl.Name.Value && strings.EqualFold(p.Name, cl.Name.Value) {
 		e := status.New(status.ProcedureNotFound, "50N42", "There is no procedure with the name `%s` registered for this database instance. Please ensure you've spelled the procedure name correctly and that the procedure is properly deployed.", cl.Name.Value)
 		if strings.HasPrefix(cl.Name.Value, "gds.") && c.procs["gds.list"] != nil {
 			e.Message += " Graticule has a part of GDS built in and loads no plugins: CALL gds.list() shows what it supports."
 		}
 		e.Detail = "ProcedureNotFound"
-		panic(failure{e}) // Neo4j names no place
+		panic(eval.Failure{Err: e}) // Neo4j names no place
 	}
 	c.batches = c.batches || p.Batches
 	c.manages = c.manages || p.Mode == "DBMS"
-	var args []eval
+	var args []eval.Expr
 	if cl.HasArgs {
 		if len(cl.Args) > len(p.Inputs) || len(cl.Args) < len(p.Inputs)-p.Optional {
-			c.failWith(cl, "InvalidNumberOfArguments", p.wrongArity(len(cl.Args)))
+			c.FailWith(cl, "InvalidNumberOfArguments", p.wrongArity(len(cl.Args)))
 		}
-		args = c.exprs(cl.Args)
+		args = c.Exprs(cl.Args)
 	} else {
 		switch {
 		case standalone:
 		case len(p.Inputs) > 0:
-			c.fail(cl, "InvalidArgumentPassingMode", "Procedure call inside a query does not support passing arguments implicitly. Please pass arguments explicitly in parentheses after procedure name for %s", cl.Name.Value)
+			c.Fail(cl, "InvalidArgumentPassingMode", "Procedure call inside a query does not support passing arguments implicitly. Please pass arguments explicitly in parentheses after procedure name for %s", cl.Name.Value)
 		default:
-			c.fail(cl, "InvalidArgumentPassingMode", "Procedure call is missing parentheses: %s", cl.Name.Value)
+			c.Fail(cl, "InvalidArgumentPassingMode", "Procedure call is missing parentheses: %s", cl.Name.Value)
 		}
 		for _, in := range p.Inputs[:len(p.Inputs)-p.Optional] {
-			args = append(args, c.expr(&ast.Parameter{Span: cl.Span, Name: in}))
+			args = append(args, c.Expr(&ast.Parameter{Span: cl.Span, Name: in}))
 		}
 	}
 	if cl.HasArgs || len(p.Inputs) == 0 {
-		c.noteCall(p.Name, cl.Args)
+		c.NoteCall(p.Name, cl.Args)
 	} else {
-		c.noteCall(p.Name, []ast.Expr{&ast.Parameter{Name: p.Inputs[0]}})
+		c.NoteCall(p.Name, []ast.Expr{&ast.Parameter{Name: p.Inputs[0]}})
 	}
 	type output struct{ from, slot int }
 	var outs []output
@@ -196,12 +197,12 @@ func (c *compiler) callProcedure(cl *ast.CallProcedure, standalone bool) (stage,
 			e.In25 = func() *status.Error {
 				return e.With("42001", status.Because("42N50", "The procedure return column '%s' is not defined for this procedure. Available output columns are: %s. Verify that the spelling is correct.", column, status.Listed(p.Outputs, "'", "'", "and")))
 			}
-			c.failWith(at, "UndefinedVariable", e)
+			c.FailWith(at, "UndefinedVariable", e)
 		}
-		if _, ok := c.scope.slots[name]; ok {
-			c.fail(at, "VariableAlreadyBound", "Variable `%s` already declared", name)
+		if _, ok := c.Scope.Slots[name]; ok {
+			c.Fail(at, "VariableAlreadyBound", "Variable `%s` already declared", name)
 		}
-		slot := c.bind(name, anyVar)
+		slot := c.Bind(name, eval.AnyVar)
 		outs, yields = append(outs, output{from, slot}), append(yields, column)
 		sub.columns, sub.slots = append(sub.columns, name), append(sub.slots, slot)
 	}
@@ -219,15 +220,15 @@ func (c *compiler) callProcedure(cl *ast.CallProcedure, standalone bool) (stage,
 			bind(y.Column.Value, name, y)
 		}
 	}
-	var where eval
+	var where eval.Expr
 	if cl.Where != nil {
-		where = c.boolean(cl.Where)
+		where = c.Boolean(cl.Where)
 	}
 	if !standalone || len(p.Outputs) == 0 {
 		sub = nil
 	}
 	void, optional := len(p.Outputs) == 0, cl.Optional
-	return flat(func(r *run, f frame, emit func() error) error {
+	return flat(func(r *eval.Run, f eval.Frame, emit func() error) error {
 		values := make([]graph.Value, len(args))
 		for i, a := range args {
 			v, err := a(r, f)
@@ -236,8 +237,8 @@ func (c *compiler) callProcedure(cl *ast.CallProcedure, standalone bool) (stage,
 			}
 			values[i] = v
 		}
-		if r.env.Host != nil {
-			if err := r.env.Host.MayCall(p); err != nil {
+		if executionOf(r).env.Host != nil {
+			if err := executionOf(r).env.Host.MayCall(p); err != nil {
 				return err
 			}
 		}

@@ -2,8 +2,10 @@ package exec
 
 import (
 	"context"
-	"slices"
 	"strings"
+
+	"graticule/cypher/internal/eval"
+	"graticule/cypher/internal/match"
 )
 
 // Operator is one operator of a plan, by Neo4j's names, with its children.
@@ -17,123 +19,46 @@ type Operator struct {
 	Children  []*Operator
 }
 
-// opProfile is what a profiled run counted at one step.
-type opProfile struct {
-	rows, calls int64
-	visited     int64 // entities that it looked at, where it tells
-	nested      int64 // hits of the patterns and subqueries in its expressions
-}
-
-func (p opProfile) hits() int64 { return p.calls + max(p.rows, p.visited) + p.nested }
-
-// charge counts entities that the operator at work has looked at.
-func (r *run) charge(n int) {
-	switch {
-	case r.working == nil:
-	case r.within > 0:
-		r.working.nested += int64(n)
-	default:
-		r.working.visited += int64(n)
-	}
-}
-
-// charging counts all nodes with the labels for each row of a step that the store answers by a scan.
-func (r *run) charging(labels []string, step push) push {
-	if r.profile == nil {
-		return step
-	}
-	return func(f frame) error {
-		if label, ok := r.rarest(labels); ok {
-			r.charge(int(r.graph.EstimateNodes(label)))
-		}
-		return step(f)
-	}
-}
-
-// work calls do with p as the operator at work. Within an expression, that stays the one that has the expression.
-func (r *run) work(p *opProfile, do func() error) error {
-	if r.within > 0 {
-		r.charge(1)
-		return do()
-	}
-	defer func(outer *opProfile) { r.working = outer }(r.working)
-	r.working = p
-	return do()
-}
-
-func (r *run) profiled(key any) *opProfile {
-	p := r.profile[key]
-	if p == nil {
-		p = &opProfile{}
-		r.profile[key] = p
-	}
-	return p
-}
-
-// produced counts the rows that o makes, when the run is profiled.
-func (r *run) produced(o *op, next push) push {
-	if r.profile == nil {
+// watchedSink counts the rows of a stage, when the run is profiled.
+func watchedSink(r *eval.Run, o *operator, next eval.Sink) eval.Sink {
+	if r.Profile == nil {
 		return next
 	}
-	p := r.profiled(o)
-	return func(f frame) error {
-		p.rows += r.weight
-		return next(f)
-	}
+	return &watchSink{r: r, p: r.Profiled(o), next: next}
 }
 
-// counted counts how often o is asked, when the run is profiled.
-func (r *run) counted(o *op, step push) push {
-	if r.profile == nil {
-		return step
-	}
-	p := r.profiled(o)
-	return func(f frame) error {
-		p.calls++
-		return r.work(p, func() error { return step(f) })
-	}
-}
-
-// watched counts the rows of a stage, when the run is profiled.
-func (r *run) watched(o *operator, next sink) sink {
-	if r.profile == nil {
-		return next
-	}
-	return &watchSink{r: r, p: r.profiled(o), next: next}
-}
-
-// entered makes a stage the operator at work while it takes rows, when the run is profiled.
-func (r *run) entered(o *operator, stage sink) sink {
-	if r.profile == nil {
+// enteredBy makes a stage the operator at work while it takes rows, when the run is profiled.
+func enteredBy(r *eval.Run, o *operator, stage eval.Sink) eval.Sink {
+	if r.Profile == nil {
 		return stage
 	}
-	return &enteredSink{r: r, p: r.profiled(o), next: stage}
+	return &enteredSink{r: r, p: r.Profiled(o), next: stage}
 }
 
 type enteredSink watchSink
 
-func (s *enteredSink) push(f frame) error {
-	return s.r.work(s.p, func() error { return s.next.push(f) })
+func (s *enteredSink) Push(f eval.Frame) error {
+	return s.r.Work(s.p, func() error { return s.next.Push(f) })
 }
-func (s *enteredSink) done() error { return s.r.work(s.p, s.next.done) }
+func (s *enteredSink) Done() error { return s.r.Work(s.p, s.next.Done) }
 
 type watchSink struct {
-	r    *run
-	p    *opProfile
-	next sink
+	r    *eval.Run
+	p    *eval.OpProfile
+	next eval.Sink
 }
 
-func (s *watchSink) push(f frame) error {
-	s.p.rows += s.r.weight
-	return s.next.push(f)
+func (s *watchSink) Push(f eval.Frame) error {
+	s.p.Rows += s.r.Weight
+	return s.next.Push(f)
 }
 
-func (s *watchSink) done() error { return s.next.done() }
+func (s *watchSink) Done() error { return s.next.Done() }
 
 // Explain gives the plan for the graph of env without running it.
 func (p *Plan) Explain(ctx context.Context, env Environment) *Operator {
 	r := newRun(ctx, &env)
-	r.writes, r.width = p.Writes, p.width
+	r.Writes, r.Width = p.Writes, p.width
 	return p.operators(r)
 }
 
@@ -142,9 +67,9 @@ func (p *Plan) Explain(ctx context.Context, env Environment) *Operator {
 func (res *Result) Profile() *Operator { return res.plan.operators(res.run) }
 
 // Profiled makes a run that has not begun count what its operators do.
-func (res *Result) Profiled() { res.run.profile = map[any]*opProfile{} }
+func (res *Result) Profiled() { res.run.Profile = map[any]*eval.OpProfile{} }
 
-func (p *Plan) operators(r *run) *Operator {
+func (p *Plan) operators(r *eval.Run) *Operator {
 	root := p.query.operators(r)
 	if !p.query.returns {
 		root = &Operator{Name: "EmptyResult", Children: children(root)}
@@ -159,7 +84,7 @@ func children(o *Operator) []*Operator {
 	return []*Operator{o}
 }
 
-func (q *queryPlan) operators(r *run) *Operator {
+func (q *queryPlan) operators(r *eval.Run) *Operator {
 	var root *Operator
 	for i, ch := range q.chains {
 		o := ch.operators(r)
@@ -179,30 +104,30 @@ func (q *queryPlan) operators(r *run) *Operator {
 	return root
 }
 
-func (ch *chain) operators(r *run) *Operator {
+func (ch *chain) operators(r *eval.Run) *Operator {
 	at := &Operator{Name: "Argument", Estimated: 1, Rows: 1}
 	leaf, order := true, ""
-	on := func(name, details string, estimated float64, p opProfile) {
-		o := &Operator{Name: name, Details: details, Order: order, Estimated: estimated, Rows: p.rows, Hits: p.hits()}
+	on := func(name, details string, estimated float64, p eval.OpProfile) {
+		o := &Operator{Name: name, Details: details, Order: order, Estimated: estimated, Rows: p.Rows, Hits: p.Hits()}
 		if !leaf {
 			o.Children = children(at)
 		}
 		at, leaf = o, false
 	}
-	counted := func(key any) opProfile { return r.profileOf(key) }
+	counted := func(key any) eval.OpProfile { return match.ProfileOf(r, key) }
 	for i := range ch.stages {
 		st := &ch.stages[i]
 		p := counted(st)
 		switch {
 		case st.pattern != nil:
-			pl := st.pattern.plan(r)
-			if s := pl.ordered; s != nil && s.holds(r) {
-				order = s.wish.property
-			} else if joins(pl.ops) {
+			pl := st.pattern.Plan(r)
+			if s := pl.Ordered; s != nil && s.Holds(r) {
+				order = s.Wish.Property
+			} else if match.Joins(pl.Ops) {
 				order = ""
 			}
-			r.solving(pl.ops, func(o *op, side *Operator) {
-				on(o.name, o.details, o.rows, counted(o))
+			solving(r, pl.Ops, func(o *match.Op, side *Operator) {
+				on(o.Name, o.Details, o.Rows, counted(o))
 				if side != nil {
 					at.Children = append(at.Children, side)
 				}
@@ -211,24 +136,24 @@ func (ch *chain) operators(r *run) *Operator {
 				on(st.name, st.details, at.Estimated, p)
 			}
 		case st.proj != nil:
-			inOrder := st.proj.groupsInOrder(r)
-			if st.proj.groups && !inOrder {
+			inOrder := st.proj.GroupsInOrder(r)
+			if st.proj.Groups && !inOrder {
 				order = ""
 			}
-			st.proj.operators(st.proj.arrivesSorted(r), func(name, details string, estimated float64) {
+			st.proj.Operators(st.proj.ArrivesSorted(r), at.Estimated, func(name, details string, estimated float64) {
 				if name == "EagerAggregation" && inOrder {
 					name = "OrderedAggregation"
 				}
 				if sorting[name] {
-					order = st.proj.orderText
+					order = st.proj.OrderText
 				}
 				on(name, details, estimated, p)
-				p.nested = 0
-			}, &at)
+				p.Nested = 0
+			})
 		case st.remote != nil:
 			on(st.name, st.remote.describe(r), at.Estimated, p)
 		case st.sub != nil:
-			o := &Operator{Name: st.name, Order: order, Estimated: at.Estimated, Rows: p.rows, Children: []*Operator{at, st.sub.operators(r)}}
+			o := &Operator{Name: st.name, Order: order, Estimated: at.Estimated, Rows: p.Rows, Children: []*Operator{at, st.sub.operators(r)}}
 			at, leaf = o, false
 		default:
 			on(st.name, st.details, at.Estimated, p)
@@ -237,86 +162,24 @@ func (ch *chain) operators(r *run) *Operator {
 	return at
 }
 
-func (r *run) profileOf(key any) (out opProfile) {
-	if p := r.profile[key]; p != nil {
-		out = *p
-	}
-	if o, ok := key.(*op); ok && o.reversal != nil {
-		for i := range o.reversal.ops {
-			out.nested += r.profileOf(&o.reversal.ops[i]).hits()
-		}
-	}
-	return out
-}
-
 // solving hands on the steps of a pattern, each with the side of a join.
-func (r *run) solving(ops []op, on func(o *op, side *Operator)) {
+func solving(r *eval.Run, ops []match.Op, on func(o *match.Op, side *Operator)) {
 	for i := range ops {
 		var side *Operator
-		if j := ops[i].side; j != nil {
-			r.solving(j.side, func(o *op, other *Operator) {
-				p := r.profileOf(o)
-				next := &Operator{Name: o.name, Details: o.details, Estimated: o.rows, Rows: p.rows, Hits: p.hits(), Children: children(side)}
+		if j := ops[i].Side; j != nil {
+			solving(r, j.Side, func(o *match.Op, other *Operator) {
+				p := match.ProfileOf(r, o)
+				next := &Operator{Name: o.Name, Details: o.Details, Estimated: o.Rows, Rows: p.Rows, Hits: p.Hits(), Children: children(side)}
 				if side = next; other != nil {
 					next.Children = append(next.Children, other)
 				}
 			})
 		}
-		if ops[i].name != "Argument" {
+		if ops[i].Name != "Argument" {
 			on(&ops[i], side)
 		}
 	}
 }
 
-// computes tells whether a projection does more than to pass variables on under
-// their names.
-func (p *projection) computes() bool {
-	for i, name := range p.names {
-		if !p.passes[i] || p.before.slots[name] != p.slots[i] {
-			return true
-		}
-	}
-	return slices.ContainsFunc(p.order, func(k sortKey) bool { return k.item < 0 })
-}
-
 // sorting are the operators that give rows an order.
 var sorting = map[string]bool{"Sort": true, "Top": true, "PartialTop": true}
-
-// operators names the parts of a projection, first to last.
-func (p *projection) operators(sorted bool, on func(name, details string, estimated float64), at **Operator) {
-	rows := (*at).Estimated
-	names := strings.Join(p.names, ", ")
-	switch {
-	case p.groups && len(p.keys) > 0:
-		rows = max(1, rows/4)
-		on("EagerAggregation", names, rows)
-	case p.groups:
-		rows = 1
-		on("EagerAggregation", names, rows)
-	case p.distinct:
-		on("Distinct", names, rows)
-	case p.computes():
-		on("Projection", names, rows)
-	}
-	if p.groups && p.distinct {
-		on("Distinct", names, rows)
-	}
-	switch {
-	case sorted && len(p.order) > 1:
-		on("PartialTop", names, min(rows, 10))
-	case sorted:
-	case len(p.order) > 0 && p.limit != nil:
-		on("Top", names, min(rows, 10))
-	case len(p.order) > 0:
-		on("Sort", names, rows)
-	}
-	if p.skip != nil {
-		on("Skip", "", rows)
-	}
-	if p.limit != nil && (sorted && len(p.order) == 1 || len(p.order) == 0) {
-		on("Limit", "", min(rows, 10))
-	}
-	if p.where != nil {
-		on("Filter", "", rows/2)
-	}
-}

@@ -1,16 +1,10 @@
 package exec
 
 import (
-	"graticule/cypher/fn"
+	"graticule/cypher/internal/eval"
 	"graticule/graph"
 	"graticule/status"
 )
-
-// notANode is the error of a name that stands for no node where a pattern or an
-// update needs one.
-func notANode(v graph.Value) error {
-	return fn.NotOfType(v, "NODE", "Expected a Node, got: %s", fn.Inspect(v))
-}
 
 // noMap is the error of null where properties are wanted.
 func noMap(message string) error {
@@ -19,12 +13,12 @@ func noMap(message string) error {
 }
 
 // notAnEnd is the error of a new relationship to what is null or no node.
-func (r *run) notAnEnd(v graph.Value, rel, node string) error {
+func notAnEnd(r *eval.Run, v graph.Value, rel, node string) error {
 	if !v.IsNull() {
-		return notANode(v)
+		return eval.NotANode(v)
 	}
 	e := status.New(status.ExecutionFailed, "50N42", "Failed to create relationship `%s`, node `%s` is missing. If you prefer to simply ignore rows where a relationship node is missing, set 'dbms.cypher.lenient_create_relationship = true' in neo4j.conf", rel, node)
-	if r.context.Version == 25 {
+	if r.Context.Version == 25 {
 		e.Code = status.ArgumentError
 		e = e.With("22G03", status.Because("22N01", "Expected the value NULL to be of type NODE, but was of type NOTHING."))
 	}

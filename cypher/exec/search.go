@@ -5,6 +5,7 @@ import (
 
 	"graticule/cypher/ast"
 	"graticule/cypher/fn"
+	"graticule/cypher/internal/eval"
 	"graticule/graph"
 	"graticule/internal/nearest"
 	"graticule/status"
@@ -13,19 +14,19 @@ import (
 // search compiles SEARCH: for each row the nearest entities of a vector index,
 // which the pattern of its MATCH then has to fit.
 func (c *compiler) search(s *ast.Search) stage {
-	query, limit := c.expr(s.For), c.expr(s.Limit)
-	slot := c.bind(s.Variable.Value, nodeVar)
+	query, limit := c.Expr(s.For), c.Expr(s.Limit)
+	slot := c.Bind(s.Variable.Value, eval.NodeVar)
 	score := -1
 	if s.Score != nil {
-		score = c.bind(s.Score.Value, anyVar)
+		score = c.Bind(s.Score.Value, eval.AnyVar)
 	}
-	var where eval
+	var where eval.Expr
 	if s.Where != nil {
-		where = c.boolean(s.Where)
+		where = c.Boolean(s.Where)
 	}
 	name := s.Index.Value
-	return flat(func(r *run, f frame, emit func() error) error {
-		indexes := r.graph.Indexes()
+	return flat(func(r *eval.Run, f eval.Frame, emit func() error) error {
+		indexes := r.Graph.Indexes()
 		at := slices.IndexFunc(indexes, func(x graph.Index) bool { return x.Name == name })
 		if at < 0 {
 			e := status.New(status.IndexNotFound, "22N69", "22N69: The index '%s' does not exist.", name)
@@ -35,7 +36,7 @@ func (c *compiler) search(s *ast.Search) stage {
 		if err != nil {
 			return err
 		}
-		k, err := r.count("LIMIT", limit, f)
+		k, err := r.Count("LIMIT", limit, f)
 		if err != nil || v.IsNull() {
 			return err
 		}
@@ -60,7 +61,7 @@ func (c *compiler) search(s *ast.Search) stage {
 				return passes.IsTrue(), err
 			}
 		}
-		hits, err := nearest.Search(r.ctx, r.graph, indexes[at].ID, vector, int(k), filter)
+		hits, err := nearest.Search(r.Ctx, r.Graph, indexes[at].ID, vector, int(k), filter)
 		if err != nil {
 			return err
 		}

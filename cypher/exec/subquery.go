@@ -4,46 +4,48 @@ import (
 	"slices"
 
 	"graticule/cypher/ast"
+	"graticule/cypher/internal/eval"
 	"graticule/cypher/internal/logical"
+	"graticule/cypher/internal/match"
 	"graticule/graph"
 )
 
 func (c *compiler) callSubquery(cl *logical.Apply) (*queryPlan, stage) {
-	outer, inner := c.scope, newScope()
-	for name, slot := range outer.slots {
+	outer, inner := c.Scope, eval.NewScope()
+	for name, slot := range outer.Slots {
 		if slices.ContainsFunc(cl.Body.Branches, func(p *logical.Pipeline) bool { return p.Scope.Has(name) }) {
-			inner.slots[name], inner.kinds[name] = slot, outer.kinds[name]
+			inner.Slots[name], inner.Kinds[name] = slot, outer.Kinds[name]
 		}
 	}
 	for i := range cl.Imports {
-		c.lookup(&cl.Imports[i])
+		c.Lookup(&cl.Imports[i])
 	}
 	if cl.Scoped {
-		inner.enclose()
+		inner.Enclose()
 	}
-	c.scope = inner
+	c.Scope = inner
 	plan := c.subquery(cl, outer)
-	c.scope = outer
+	c.Scope = outer
 	results := make([]int, len(plan.columns))
 	for i, name := range plan.columns {
-		if _, ok := outer.slots[name]; ok {
-			c.fail(cl, "VariableAlreadyBound", "Variable `%s` already declared in outer scope", name)
+		if _, ok := outer.Slots[name]; ok {
+			c.Fail(cl, "VariableAlreadyBound", "Variable `%s` already declared in outer scope", name)
 		}
-		results[i] = c.bind(name, anyVar)
+		results[i] = c.Bind(name, eval.AnyVar)
 	}
 	if cl.Transactions != nil {
 		return plan, c.inTransactions(cl.Transactions, plan, results, cl.Optional)
 	}
 	optional := cl.Optional
-	return plan, plan.batching(flat(func(r *run, f frame, emit func() error) error {
+	return plan, plan.batching(flat(func(r *eval.Run, f eval.Frame, emit func() error) error {
 		if !plan.returns {
-			if err := plan.run(r, f, func(frame) error { return nil }); err != nil {
+			if err := plan.run(r, f, func(eval.Frame) error { return nil }); err != nil {
 				return err
 			}
 			return emit()
 		}
 		found := false
-		err := plan.run(r, f, func(out frame) error {
+		err := plan.run(r, f, func(out eval.Frame) error {
 			found = true
 			for i, s := range plan.resultSlots() {
 				f[results[i]] = out[s]
@@ -60,43 +62,43 @@ func (c *compiler) callSubquery(cl *logical.Apply) (*queryPlan, stage) {
 	}))
 }
 
-func (c *compiler) subqueryExpr(e *ast.Subquery) eval {
-	saved, savedAggs := c.scope, c.aggs
-	c.scope, c.aggs = saved.clone(), nil
-	body := c.plan.Subquery(e, logical.Scope{})
+func (c *compiler) subqueryExpr(e *ast.Subquery) eval.Expr {
+	saved, savedAggs := c.Scope, c.Aggs
+	c.Scope, c.Aggs = saved.Clone(), nil
+	body := c.Plan.Subquery(e, logical.Scope{})
 	if body.Writes() {
-		c.fail(e, "InvalidClauseComposition", "An %s Expression cannot contain any updating clauses", e.Kind)
+		c.Fail(e, "InvalidClauseComposition", "An %s Expression cannot contain any updating clauses", e.Kind)
 	}
-	wrote := c.writes
-	c.scope.enclose()
-	c.scope.listed, c.writes = true, false
+	wrote := c.Writes
+	c.Scope.Enclose()
+	c.Scope.Listed, c.Writes = true, false
 	plan := c.query(body, false)
-	c.scope, c.aggs, c.writes = saved, savedAggs, wrote
+	c.Scope, c.Aggs, c.Writes = saved, savedAggs, wrote
 	kind := e.Kind
 	counted := plan.countedPattern()
 	if counted != nil && kind == "EXISTS" {
-		counted.once = true
+		counted.Once = true
 	}
-	return func(r *run, f frame) (graph.Value, error) {
+	return func(r *eval.Run, f eval.Frame) (graph.Value, error) {
 		if counted != nil {
-			n, err := counted.count(r, f, kind == "EXISTS")
+			n, err := counted.Count(r, f, kind == "EXISTS")
 			if kind == "EXISTS" {
 				return graph.Bool(n > 0), err
 			}
 			return graph.Int(n), err
 		}
-		r.within++
-		defer func() { r.within-- }()
-		items := building{r: r}
+		r.Within++
+		defer func() { r.Within-- }()
+		items := eval.Building{R: r}
 		n := int64(0)
-		stop := &errEnough{}
-		err := plan.run(r, f, func(out frame) error {
-			n += r.weight
+		stop := &eval.Enough{}
+		err := plan.run(r, f, func(out eval.Frame) error {
+			n += r.Weight
 			switch kind {
 			case "EXISTS":
 				return stop
 			case "COLLECT":
-				return items.add(out[plan.resultSlots()[0]])
+				return items.Add(out[plan.resultSlots()[0]])
 			}
 			return nil
 		})
@@ -109,28 +111,28 @@ func (c *compiler) subqueryExpr(e *ast.Subquery) eval {
 		case "COUNT":
 			return graph.Int(n), nil
 		}
-		return items.list(), nil
+		return items.List(), nil
 	}
 }
 
 // countedPattern gives the pattern whose solutions are the rows of q, nil when q
 // is more than one MATCH.
-func (q *queryPlan) countedPattern() *pattern {
+func (q *queryPlan) countedPattern() *match.Pattern {
 	if q.next != nil || len(q.chains) != 1 || len(q.chains[0].stages) != 2 || !slices.Equal(q.columns, []string{logical.CountedRow}) {
 		return nil
 	}
-	if match := q.chains[0].stages[0]; match.name == "" {
-		return match.pattern
+	if first := q.chains[0].stages[0]; first.name == "" {
+		return first.pattern
 	}
 	return nil
 }
 
 // patternPredicate is a pattern as a predicate: true when there is a match.
 // Inside it, shortestPath gives the path itself.
-func (c *compiler) patternPredicate(e *ast.PatternExpr) eval {
-	saved := c.scope
-	defer func() { c.scope = saved }()
-	c.scope = saved.clone()
+func (c *compiler) patternPredicate(e *ast.PatternExpr) eval.Expr {
+	saved := c.Scope
+	defer func() { c.Scope = saved }()
+	c.Scope = saved.Clone()
 	for _, el := range e.Pattern.Elements {
 		var v *ast.Name
 		switch el := el.(type) {
@@ -140,8 +142,8 @@ func (c *compiler) patternPredicate(e *ast.PatternExpr) eval {
 			v = el.Variable
 		}
 		if v != nil && e.Pattern.Shortest == "" {
-			if _, ok := saved.slots[v.Value]; !ok {
-				c.fail(v, "UndefinedVariable", "PatternExpressions are not allowed to introduce new variables: '%s'.", v.Value)
+			if _, ok := saved.Slots[v.Value]; !ok {
+				c.Fail(v, "UndefinedVariable", "PatternExpressions are not allowed to introduce new variables: '%s'.", v.Value)
 			}
 		}
 	}
@@ -150,25 +152,25 @@ func (c *compiler) patternPredicate(e *ast.PatternExpr) eval {
 	if part.Shortest != "" {
 		part.Variable = &ast.Name{Span: part.Span, Value: " path"}
 	}
-	p := c.onePath(&part, nil)
+	p := c.OnePath(&part, nil)
 	if part.Shortest != "" {
-		path = c.scope.slots[" path"]
+		path = c.Scope.Slots[" path"]
 	} else {
-		p.needed, p.counting, p.once = map[int]bool{}, true, true
+		p.Needed, p.Counting, p.Once = map[int]bool{}, true, true
 	}
 	all := part.Shortest == "allShortestPaths"
-	return func(r *run, f frame) (graph.Value, error) {
+	return func(r *eval.Run, f eval.Frame) (graph.Value, error) {
 		if path < 0 {
-			n, err := p.count(r, f, true)
+			n, err := p.Count(r, f, true)
 			return graph.Bool(n > 0), err
 		}
-		stop := &errEnough{}
+		stop := &eval.Enough{}
 		row := f
 		found := false
-		paths := building{r: r}
-		err := p.on(r, row, func(frame) error {
+		paths := eval.Building{R: r}
+		err := p.On(r, row, func(eval.Frame) error {
 			found = true
-			if err := paths.add(row[path]); err != nil {
+			if err := paths.Add(row[path]); err != nil {
 				return err
 			}
 			if all {
@@ -181,32 +183,43 @@ func (c *compiler) patternPredicate(e *ast.PatternExpr) eval {
 		}
 		switch {
 		case all:
-			return paths.list(), nil
+			return paths.List(), nil
 		case found:
-			return paths.list().AsList()[0], nil
+			return paths.List().AsList()[0], nil
 		}
 		return graph.Null, nil
 	}
 }
 
-func (c *compiler) patternComprehension(e *ast.PatternComprehension) eval {
-	saved := c.scope
-	defer func() { c.scope = saved }()
-	c.scope = saved.clone()
+func (c *compiler) patternComprehension(e *ast.PatternComprehension) eval.Expr {
+	saved := c.Scope
+	defer func() { c.Scope = saved }()
+	c.Scope = saved.Clone()
 	part := *e.Pattern
 	part.Variable = e.Variable
-	p := c.onePath(&part, e.Where)
-	value := c.expr(e.Projection)
-	return func(r *run, f frame) (graph.Value, error) {
+	p := c.OnePath(&part, e.Where)
+	value := c.Expr(e.Projection)
+	return func(r *eval.Run, f eval.Frame) (graph.Value, error) {
 		row := f
-		out := building{r: r}
-		err := p.on(r, row, func(frame) error {
+		out := eval.Building{R: r}
+		err := p.On(r, row, func(eval.Frame) error {
 			v, err := value(r, row)
 			if err != nil {
 				return err
 			}
-			return out.add(v)
+			return out.Add(v)
 		})
-		return out.list(), err
+		return out.List(), err
 	}
+}
+
+// patternOrSubquery compiles an expression that searches the graph.
+func (c *compiler) patternOrSubquery(e ast.Expr) eval.Expr {
+	switch e := e.(type) {
+	case *ast.PatternExpr:
+		return c.patternPredicate(e)
+	case *ast.PatternComprehension:
+		return c.patternComprehension(e)
+	}
+	return c.subqueryExpr(e.(*ast.Subquery))
 }

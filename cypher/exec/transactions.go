@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"graticule/cypher/ast"
+	"graticule/cypher/internal/eval"
+	"graticule/cypher/internal/match"
 	"graticule/graph"
 	"graticule/status"
 )
@@ -31,35 +33,35 @@ const defaultBatch = 1000 // rows of one inner transaction, as in Neo4j
 // each of which runs in a transaction of its own; with CONCURRENT several at
 // once, their rows handed on in the order of the batches.
 func (c *compiler) inTransactions(t *ast.InTransactions, plan *queryPlan, results []int, optional bool) stage {
-	rows := constant(graph.Int(defaultBatch))
+	rows := eval.Constant(graph.Int(defaultBatch))
 	if t.Rows != nil {
-		rows = c.expr(t.Rows)
+		rows = c.Expr(t.Rows)
 	}
-	var retryFor eval
+	var retryFor eval.Expr
 	if t.RetryFor != nil {
-		retryFor = c.expr(t.RetryFor)
+		retryFor = c.Expr(t.RetryFor)
 	}
-	concurrent := constant(graph.Int(1))
+	concurrent := eval.Constant(graph.Int(1))
 	switch {
 	case len(t.Disjoint) > 0: // one after another, batches never meet
 		for _, e := range t.Disjoint {
-			c.expr(e)
+			c.Expr(e)
 		}
 	case t.Concurrency != nil:
-		concurrent = c.expr(t.Concurrency)
+		concurrent = c.Expr(t.Concurrency)
 	case t.Concurrent:
-		concurrent = constant(graph.Int(int64(runtime.GOMAXPROCS(0))))
+		concurrent = eval.Constant(graph.Int(int64(runtime.GOMAXPROCS(0))))
 	}
 	status := -1
 	if t.Status != nil {
 		if !t.Retry && (t.OnError == "" || t.OnError == "FAIL") {
-			c.fail(t, "", "REPORT STATUS can only be used when specifying ON ERROR CONTINUE or ON ERROR BREAK")
+			c.Fail(t, "", "REPORT STATUS can only be used when specifying ON ERROR CONTINUE or ON ERROR BREAK")
 		}
-		status = c.bind(t.Status.Value, anyVar)
+		status = c.Bind(t.Status.Value, eval.AnyVar)
 	}
 	c.alone = true
 	c.batchClauses++
-	return func(r *run, next sink, enough *errEnough) sink {
+	return func(r *eval.Run, next eval.Sink, enough *eval.Enough) eval.Sink {
 		return &batchSink{r: r, next: next, enough: enough, plan: plan, results: results, optional: optional, size: rows, concurrent: concurrent, onError: t.OnError, status: status, retry: t.Retry, retryFor: retryFor}
 	}
 }
@@ -73,70 +75,71 @@ func nestedBatches(what string) error {
 // then, over a graph that holds what they wrote.
 type renewed struct {
 	eagerSink
-	rest func(last sink) sink
-	last sink
+	rest func(last eval.Sink) eval.Sink
+	last eval.Sink
 	tail bool // what follows can be retried
 }
 
-func (s *renewed) done() error {
-	if host, ok := s.rows.r.env.Host.(TailRetrier); ok && s.tail {
+func (s *renewed) Done() error {
+	if host, ok := executionOf(s.rows.R).env.Host.(TailRetrier); ok && s.tail {
 		return s.runTail(host)
 	}
 	if err := s.renew(s.last); err != nil {
 		return err
 	}
-	return s.eagerSink.done()
+	return s.eagerSink.Done()
 }
 
 // fail hands on the rows at hand when a later batch has failed: theirs are committed.
 func (s *renewed) fail() {
 	if s.renew(s.last) == nil {
-		_ = s.rows.each(s.next.push) // the error at hand is the first one
+		_ = s.rows.Each(s.next.Push) // the error at hand is the first one
 	}
 }
 
 // renew makes what follows.
-func (s *renewed) renew(last sink) error {
-	r := s.rows.r
-	r.waiting = nil
-	g, err := r.env.Host.Renew()
+func (s *renewed) renew(last eval.Sink) error {
+	r := s.rows.R
+	executionOf(r).waiting = nil
+	g, err := executionOf(r).env.Host.Renew()
 	if err != nil {
 		return err
 	}
-	r.graph, r.env.Graph = g, g
-	r.schema, r.free, r.instances, r.keys, r.plans, r.lookups = nil, nil, nil, nil, nil, nil
+	r.Graph, executionOf(r).env.Graph = g, g
+	r.ForgetGraph()
+	match.ForgetPlans(r)
 	s.next = s.rest(last)
 	return nil
 }
 
 type batchSink struct {
-	r          *run
-	next       sink
-	enough     *errEnough
+	r          *eval.Run
+	next       eval.Sink
+	enough     *eval.Enough
 	plan       *queryPlan
 	results    []int
 	optional   bool // a row without results goes on with nulls
-	size       eval
-	concurrent eval // most batches at once
+	size       eval.Expr
+	concurrent eval.Expr // most batches at once
 	onError    string
 	status     int // slot of the report, -1: none
-	rows       []frame
+	rows       []eval.Frame
 	held       int64         // bytes of rows
 	running    []chan *batch // oldest first
 	broken     bool          // ON ERROR BREAK has seen an error
 	retry      bool
-	retryFor   eval   // seconds; nil: the default
-	graph      string // the constituent that rows write to
+	retryFor   eval.Expr // seconds; nil: the default
+	graph      string    // the constituent that rows write to
 }
 
 // batch is what became of some rows. Until it is received it belongs to the
 // goroutine that carries it out.
 type batch struct {
-	rows     []frame // that came in
-	held     int64   // bytes of them
-	out      []frame // to hand on
-	size     int64   // bytes of those
-	id       string  // of the transaction, "" when none was begun
+	rows     []eval.Frame // that came in
+	held     int64        // bytes of them
+	out      []eval.Frame // to hand on
+	size     int64        // bytes of those
+	id       string       // of the transaction, "" when none was begun
 	counters Counters
 	err      error
 	panicked any
@@ -144,8 +147,8 @@ type batch struct {
 	rest     *batch // the rows from the first one that writes to another constituent
 }
 
-func (s *batchSink) push(f frame) error {
-	n, err := s.r.count("OF ... ROWS", s.size, f)
+func (s *batchSink) Push(f eval.Frame) error {
+	n, err := s.r.Count("OF ... ROWS", s.size, f)
 	if err != nil {
 		return err
 	}
@@ -155,8 +158,8 @@ func (s *batchSink) push(f frame) error {
 	if err := s.endAtGraphChange(f); err != nil {
 		return err
 	}
-	size := frameSize(f, nil)
-	if err := s.r.grow(size); err != nil {
+	size := eval.FrameSize(f, nil)
+	if err := s.r.Grow(size); err != nil {
 		return s.abandonOn(err)
 	}
 	s.held += size
@@ -167,7 +170,7 @@ func (s *batchSink) push(f frame) error {
 	return s.abandonOn(s.flush())
 }
 
-func (s *batchSink) done() error {
+func (s *batchSink) Done() error {
 	err := s.flush()
 	for err == nil && len(s.running) > 0 {
 		err = s.finish()
@@ -175,7 +178,7 @@ func (s *batchSink) done() error {
 	if err = s.abandonOn(err); err != nil && err != error(s.enough) {
 		return err
 	}
-	return s.next.done()
+	return s.next.Done()
 }
 
 // abandonOn waits, after an error, for the batches that run: their transactions
@@ -193,8 +196,8 @@ func (s *batchSink) abandonOn(err error) error {
 func (s *batchSink) count(b *batch) {
 	for ; b != nil; b = b.rest {
 		if b.err == nil && b.id != "" {
-			s.r.committed++
-			s.r.counters.Add(&b.counters)
+			executionOf(s.r).committed++
+			executionOf(s.r).counters.Add(&b.counters)
 		}
 	}
 }
@@ -210,7 +213,7 @@ func (s *batchSink) flush() error {
 	if s.broken {
 		return s.handOn(b)
 	}
-	most, err := s.r.count("CONCURRENT", s.concurrent, b.rows[0])
+	most, err := s.r.Count("CONCURRENT", s.concurrent, b.rows[0])
 	if err != nil {
 		return err
 	}
@@ -252,7 +255,7 @@ func (s *batchSink) finish() error {
 	}
 	for s.count(b); b != nil; b = b.rest {
 		if b.err != nil {
-			if s.onError != "CONTINUE" && s.onError != "BREAK" || s.r.ctx.Err() != nil {
+			if s.onError != "CONTINUE" && s.onError != "BREAK" || s.r.Ctx.Err() != nil {
 				return b.err
 			}
 			s.broken = s.onError == "BREAK"
@@ -286,8 +289,8 @@ func (b *batch) split(err error) bool {
 
 // handOn gives the rows of a batch to the next operator, with the report.
 func (s *batchSink) handOn(b *batch) error {
-	defer func() { s.r.shrink(b.held) }()
-	if err := s.r.grow(b.size); err != nil {
+	defer func() { s.r.Shrink(b.held) }()
+	if err := s.r.Grow(b.size); err != nil {
 		return err
 	}
 	b.held += b.size
@@ -319,7 +322,7 @@ func (s *batchSink) handOn(b *batch) error {
 		if s.status >= 0 {
 			f[s.status] = graph.MapOf(report)
 		}
-		if err := s.next.push(f); err != nil {
+		if err := s.next.Push(f); err != nil {
 			return err
 		}
 	}
@@ -331,7 +334,7 @@ const retryDefault = 30 * time.Second
 
 // patience tells how long a batch is tried again. Batches that run at once may
 // meet each other: those are tried again whether ON ERROR RETRY says so or not.
-func (s *batchSink) patience(most int64, row frame) (time.Duration, error) {
+func (s *batchSink) patience(most int64, row eval.Frame) (time.Duration, error) {
 	switch {
 	case s.retryFor != nil:
 		v, err := s.retryFor(s.r, row)
@@ -363,9 +366,9 @@ func (s *batchSink) attempts(b *batch, patience time.Duration) {
 		}
 		t := time.NewTimer(pause/2 + rand.N(pause))
 		select {
-		case <-s.r.ctx.Done():
+		case <-s.r.Ctx.Done():
 			t.Stop()
-			b.err = context.Cause(s.r.ctx)
+			b.err = context.Cause(s.r.Ctx)
 			return
 		case <-t.C:
 		}
@@ -374,59 +377,59 @@ func (s *batchSink) attempts(b *batch, patience time.Duration) {
 }
 
 func (s *batchSink) attempt(b *batch) error {
-	tx, err := s.r.env.Host.Begin(s.r.ctx)
+	tx, err := executionOf(s.r).env.Host.Begin(s.r.Ctx)
 	if err != nil {
 		return err
 	}
 	b.id, b.out, b.size, b.counters = tx.ID(), nil, 0, Counters{}
 	if err := s.solve(tx, b); err != nil {
 		tx.Rollback()
-		if s.r.ctx.Err() != nil {
-			return context.Cause(s.r.ctx)
+		if s.r.Ctx.Err() != nil {
+			return context.Cause(s.r.Ctx)
 		}
 		if b.split(err) {
 			return s.attempt(b)
 		}
 		return tx.Failure(err)
 	}
-	return tx.Commit(s.r.ctx)
+	return tx.Commit(s.r.Ctx)
 }
 
 // solve runs the rows of a batch. It touches nothing of s that changes.
 func (s *batchSink) solve(tx InnerTransaction, b *batch) error {
-	env := *s.r.env
-	env.Account = &Account{Pool: s.r.account.Pool, Limit: s.r.account.Limit} // ends with the inner transaction
+	env := *executionOf(s.r).env
+	env.Account = &Account{Pool: executionOf(s.r).account.Pool, Limit: executionOf(s.r).account.Limit} // ends with the inner transaction
 	defer env.Account.Close()
 	if composite, ok := tx.(InnerComposite); ok {
 		env.Host = composite.Host()
 	}
 	env.inBatch = true
-	inner := newRun(s.r.ctx, &env)
-	inner.prepare, inner.depth = s.r.prepare, s.r.depth
-	defer inner.closeFiles()
-	inner.graph, inner.width, inner.writes, inner.context.Version = tx.Graph(), s.r.width, true, s.r.context.Version
-	ahead := inner.startAhead(s.plan.ahead, b.rows)
+	inner := newRun(s.r.Ctx, &env)
+	executionOf(inner).prepare, executionOf(inner).depth = executionOf(s.r).prepare, executionOf(s.r).depth
+	defer inner.CloseFiles()
+	inner.Graph, inner.Width, inner.Writes, inner.Context.Version = tx.Graph(), s.r.Width, true, s.r.Context.Version
+	ahead := startAhead(inner, s.plan.ahead, b.rows)
 	defer ahead.close()
 	for i, f := range b.rows {
 		ahead.at(i)
 		b.reached = i
 		if !s.plan.returns {
-			if err := s.plan.run(inner, slices.Clone(f), func(frame) error { return nil }); err != nil {
+			if err := s.plan.run(inner, slices.Clone(f), func(eval.Frame) error { return nil }); err != nil {
 				return err
 			}
 			b.out = append(b.out, f)
 			continue
 		}
 		before := len(b.out)
-		err := s.plan.run(inner, slices.Clone(f), func(got frame) error {
+		err := s.plan.run(inner, slices.Clone(f), func(got eval.Frame) error {
 			row := slices.Clone(f)
 			for i, slot := range s.plan.resultSlots() {
 				row[s.results[i]] = got[slot]
 			}
 			b.out = append(b.out, row)
-			size := frameSize(row, nil)
+			size := eval.FrameSize(row, nil)
 			b.size += size
-			return inner.grow(size)
+			return inner.Grow(size)
 		})
 		if err != nil {
 			return err
@@ -438,17 +441,6 @@ func (s *batchSink) solve(tx InnerTransaction, b *batch) error {
 			b.out = append(b.out, f)
 		}
 	}
-	b.counters = inner.counters
+	b.counters = executionOf(inner).counters
 	return nil
-}
-
-// Add sums the changes of another run.
-func (c *Counters) Add(o *Counters) {
-	c.NodesCreated += o.NodesCreated
-	c.NodesDeleted += o.NodesDeleted
-	c.RelsCreated += o.RelsCreated
-	c.RelsDeleted += o.RelsDeleted
-	c.PropertiesSet += o.PropertiesSet
-	c.LabelsAdded += o.LabelsAdded
-	c.LabelsRemoved += o.LabelsRemoved
 }

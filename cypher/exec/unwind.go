@@ -2,19 +2,20 @@ package exec
 
 import (
 	"graticule/cypher/ast"
+	"graticule/cypher/internal/eval"
 	"graticule/graph"
 )
 
 // unwind makes a row of each element of a list.
 func (c *compiler) unwind(u *ast.Unwind) stage {
-	elements := c.elementsOf(u.List)
-	if _, ok := c.scope.slots[u.Variable.Value]; ok {
-		c.fail(u.Variable, "VariableAlreadyBound", "Variable `%s` already declared", u.Variable.Value)
+	elements := c.ElementsOf(u.List)
+	if _, ok := c.Scope.Slots[u.Variable.Value]; ok {
+		c.Fail(u.Variable, "VariableAlreadyBound", "Variable `%s` already declared", u.Variable.Value)
 	}
-	slot := c.bind(u.Variable.Value, anyVar)
-	return func(r *run, next sink, _ *errEnough) sink {
+	slot := c.Bind(u.Variable.Value, eval.AnyVar)
+	return func(r *eval.Run, next eval.Sink, _ *eval.Enough) eval.Sink {
 		s := &unwindSink{r: r, elements: elements, slot: slot, next: next}
-		if to, ok := next.(chunkSink); ok && !r.writes && r.profile == nil {
+		if to, ok := next.(eval.ChunkSink); ok && !r.Writes && r.Profile == nil {
 			s.many = to
 		}
 		return s
@@ -23,37 +24,37 @@ func (c *compiler) unwind(u *ast.Unwind) stage {
 
 // unwindSink hands the elements of lists on, those of long ones in chunks.
 type unwindSink struct {
-	r        *run
-	elements func(r *run, f frame) (elements, error)
+	r        *eval.Run
+	elements func(r *eval.Run, f eval.Frame) (eval.Elements, error)
 	slot     int
-	next     sink
-	many     chunkSink // next, where it takes chunks; nil where it does not
-	lane     [1]lane
-	chunk    chunk
+	next     eval.Sink
+	many     eval.ChunkSink // next, where it takes chunks; nil where it does not
+	lane     [1]eval.Lane
+	chunk    eval.Chunk
 }
 
-func (s *unwindSink) push(f frame) error {
+func (s *unwindSink) Push(f eval.Frame) error {
 	l, err := s.elements(s.r, f)
 	if err != nil {
 		return err
 	}
-	if s.many == nil || l.n < chunkWorthwhile {
-		for i := range l.n {
-			f[s.slot] = l.at(i)
-			if err := s.r.alive(); err != nil { // nothing else may look while all rows are filtered out
+	if s.many == nil || l.N < eval.ChunkWorthwhile {
+		for i := range l.N {
+			f[s.slot] = l.At(i)
+			if err := s.r.Alive(); err != nil { // nothing else may look while all rows are filtered out
 				return err
 			}
-			if err := s.next.push(f); err != nil {
+			if err := s.next.Push(f); err != nil {
 				return err
 			}
 		}
 		return nil
 	}
-	return l.chunks(s.r, func(_ int64, values *graph.Column) error {
-		s.lane[0] = lane{slot: s.slot, values: values}
-		s.chunk = chunk{f: f, n: values.Len(), lanes: s.lane[:]}
-		return s.many.pushChunk(&s.chunk)
+	return l.Chunks(s.r, func(_ int64, values *graph.Column) error {
+		s.lane[0] = eval.Lane{Slot: s.slot, Values: values}
+		s.chunk = eval.Chunk{F: f, N: values.Len(), Lanes: s.lane[:]}
+		return s.many.PushChunk(&s.chunk)
 	})
 }
 
-func (s *unwindSink) done() error { return s.next.done() }
+func (s *unwindSink) Done() error { return s.next.Done() }

@@ -3,18 +3,20 @@ package exec
 import (
 	"graticule/cypher/ast"
 	"graticule/cypher/fn"
+	"graticule/cypher/internal/eval"
 	"graticule/cypher/internal/logical"
+	"graticule/cypher/internal/match"
 	"graticule/graph"
 	"graticule/status"
 )
 
-func (r *run) setAll(entity graph.Value, props *graph.Map) error {
+func setAll(r *eval.Run, entity graph.Value, props *graph.Map) error {
 	for i := range props.Len() {
 		k, v := props.At(i)
 		if v.IsNull() {
 			continue
 		}
-		if err := r.setProperty(entity, k, v); err != nil {
+		if err := setProperty(r, entity, k, v); err != nil {
 			return err
 		}
 	}
@@ -22,20 +24,20 @@ func (r *run) setAll(entity graph.Value, props *graph.Map) error {
 }
 
 // setProperty sets one property of a node or relationship; on null nothing happens.
-func (r *run) setProperty(entity graph.Value, key string, v graph.Value) error {
+func setProperty(r *eval.Run, entity graph.Value, key string, v graph.Value) error {
 	if entity.IsNull() {
 		return nil
 	}
 	if entity.Kind() != graph.KindNode && entity.Kind() != graph.KindRel {
 		return status.New(status.ArgumentError, "50N42", "The expression should have been a node or a relationship, but got %s", fn.Inspect(entity))
 	}
-	k, known := r.key(key)
+	k, known := r.KeyID(key)
 	if !known {
 		if v.IsNull() {
 			return nil
 		}
 		var err error
-		if k, err = r.graph.EnsureKey(key); err != nil {
+		if k, err = r.Graph.EnsureKey(key); err != nil {
 			return err
 		}
 	}
@@ -43,45 +45,45 @@ func (r *run) setProperty(entity graph.Value, key string, v graph.Value) error {
 	if err != nil {
 		return err
 	}
-	if err := r.keep(propBytes + 2*payload(v)); err != nil {
+	if err := r.Keep(eval.PropBytes + 2*eval.Payload(v)); err != nil {
 		return err
 	}
 	var set bool
 	if entity.Kind() == graph.KindNode {
-		set, err = r.graph.SetNodeProperty(entity.NodeID(), k, v)
+		set, err = r.Graph.SetNodeProperty(entity.NodeID(), k, v)
 	} else {
-		set, err = r.graph.SetRelProperty(entity.RelID(), k, v)
+		set, err = r.Graph.SetRelProperty(entity.RelID(), k, v)
 	}
-	if set || !v.IsNull() && r.deleted(entity) {
-		r.counters.PropertiesSet++
+	if set || !v.IsNull() && isDeleted(r, entity) {
+		executionOf(r).counters.PropertiesSet++
 	}
 	return err
 }
 
-// deleted tells whether the transaction deleted a node or a relationship.
-func (r *run) deleted(entity graph.Value) bool {
+// isDeleted tells whether the transaction deleted a node or a relationship.
+func isDeleted(r *eval.Run, entity graph.Value) bool {
 	if entity.Kind() == graph.KindNode {
-		return r.graph.NodeDeleted(entity.NodeID())
+		return r.Graph.NodeDeleted(entity.NodeID())
 	}
-	return r.graph.RelDeleted(entity.RelID())
+	return r.Graph.RelDeleted(entity.RelID())
 }
 
 // setNull sets a property to null. Neo4j counts that when anything has ever had
 // a property of this name, even if there is nothing to remove.
-func (r *run) setNull(entity graph.Value, key string) error {
-	before := r.counters.PropertiesSet
-	if err := r.setProperty(entity, key, graph.Null); err != nil {
+func setNull(r *eval.Run, entity graph.Value, key string) error {
+	before := executionOf(r).counters.PropertiesSet
+	if err := setProperty(r, entity, key, graph.Null); err != nil {
 		return err
 	}
-	if _, known := r.key(key); known && !entity.IsNull() && r.counters.PropertiesSet == before {
-		r.counters.PropertiesSet++
+	if _, known := r.KeyID(key); known && !entity.IsNull() && executionOf(r).counters.PropertiesSet == before {
+		executionOf(r).counters.PropertiesSet++
 	}
 	return nil
 }
 
 // setItems compiles SET. Values of one clause are read as its items come.
-func (c *compiler) setItems(items []ast.SetItem) func(r *run, f frame) error {
-	var acts []func(r *run, f frame) error
+func (c *compiler) setItems(items []ast.SetItem) func(r *eval.Run, f eval.Frame) error {
+	var acts []func(r *eval.Run, f eval.Frame) error
 	for n := 0; n < len(items); {
 		same := n + 1
 		for same < len(items) && ofOne(items[n], items[same]) {
@@ -94,7 +96,7 @@ func (c *compiler) setItems(items []ast.SetItem) func(r *run, f frame) error {
 		}
 		n = same
 	}
-	return func(r *run, f frame) error {
+	return func(r *eval.Run, f eval.Frame) error {
 		for _, a := range acts {
 			if err := a(r, f); err != nil {
 				return err
@@ -124,13 +126,13 @@ func subjectOf(i ast.SetItem) ast.Expr {
 
 // setTogether compiles items that set properties of one entity: all values are
 // those from before.
-func (c *compiler) setTogether(items []ast.SetItem) func(r *run, f frame) error {
-	subject := c.expr(subjectOf(items[0]))
-	values, keys := make([]eval, len(items)), make([]func(*run, frame) (string, error), len(items))
+func (c *compiler) setTogether(items []ast.SetItem) func(r *eval.Run, f eval.Frame) error {
+	subject := c.Expr(subjectOf(items[0]))
+	values, keys := make([]eval.Expr, len(items)), make([]func(*eval.Run, eval.Frame) (string, error), len(items))
 	for i, item := range items {
-		values[i], keys[i] = c.expr(item.Value), c.propertyKey(item)
+		values[i], keys[i] = c.Expr(item.Value), c.propertyKey(item)
 	}
-	return func(r *run, f frame) error {
+	return func(r *eval.Run, f eval.Frame) error {
 		s, err := subject(r, f)
 		if err != nil {
 			return err
@@ -149,11 +151,12 @@ func (c *compiler) setTogether(items []ast.SetItem) func(r *run, f frame) error 
 			if err != nil {
 				return err
 			}
-			set := r.setProperty
 			if all[i].IsNull() {
-				set = func(s graph.Value, key string, _ graph.Value) error { return r.setNull(s, key) }
+				err = setNull(r, s, key)
+			} else {
+				err = setProperty(r, s, key, all[i])
 			}
-			if err := set(s, key, all[i]); err != nil {
+			if err != nil {
 				return err
 			}
 		}
@@ -162,13 +165,13 @@ func (c *compiler) setTogether(items []ast.SetItem) func(r *run, f frame) error 
 }
 
 // propertyKey compiles the name of the one property that an item sets.
-func (c *compiler) propertyKey(i ast.SetItem) func(r *run, f frame) (string, error) {
+func (c *compiler) propertyKey(i ast.SetItem) func(r *eval.Run, f eval.Frame) (string, error) {
 	if i.Dynamic == nil {
 		key := i.Property.Key.Value
-		return func(*run, frame) (string, error) { return key, nil }
+		return func(*eval.Run, eval.Frame) (string, error) { return key, nil }
 	}
-	key := c.expr(i.Dynamic.Index)
-	return func(r *run, f frame) (string, error) {
+	key := c.Expr(i.Dynamic.Index)
+	return func(r *eval.Run, f eval.Frame) (string, error) {
 		k, err := key(r, f)
 		if err == nil && k.Kind() != graph.KindString {
 			err = fn.TypeError("a property key must be a STRING, got %v", k.Kind())
@@ -180,11 +183,11 @@ func (c *compiler) propertyKey(i ast.SetItem) func(r *run, f frame) (string, err
 	}
 }
 
-func (c *compiler) setItem(i ast.SetItem) func(r *run, f frame) error {
+func (c *compiler) setItem(i ast.SetItem) func(r *eval.Run, f eval.Frame) error {
 	switch {
 	case i.Property != nil, i.Dynamic != nil:
-		subject, value, key := c.expr(subjectOf(i)), c.expr(i.Value), c.propertyKey(i)
-		return func(r *run, f frame) error {
+		subject, value, key := c.Expr(subjectOf(i)), c.Expr(i.Value), c.propertyKey(i)
+		return func(r *eval.Run, f eval.Frame) error {
 			s, err := subject(r, f)
 			if err != nil {
 				return err
@@ -197,33 +200,33 @@ func (c *compiler) setItem(i ast.SetItem) func(r *run, f frame) error {
 			if err != nil {
 				return err
 			}
-			return r.setProperty(s, k, v)
+			return setProperty(r, s, k, v)
 		}
 	case i.Labels != nil:
-		subject, labels := c.expr(i.Variable), c.createdLabels(i.Labels)
-		return func(r *run, f frame) error { return r.changeLabels(f, subject, labels, true) }
+		subject, labels := c.Expr(i.Variable), c.createdLabels(i.Labels)
+		return func(r *eval.Run, f eval.Frame) error { return changeLabels(r, f, subject, labels, true) }
 	}
-	subject, value, add := c.expr(i.Variable), c.expr(i.Value), i.Add
-	return func(r *run, f frame) error {
+	subject, value, add := c.Expr(i.Variable), c.Expr(i.Value), i.Add
+	return func(r *eval.Run, f eval.Frame) error {
 		s, err := subject(r, f)
 		if err != nil || s.IsNull() {
 			return err
 		}
-		props, err := r.mapValue(f, value)
+		props, err := mapValue(r, f, value)
 		if err != nil {
 			return err
 		}
 		if props == nil {
 			return noMap("Expected Null() to be a map, but it was :`NO_VALUE`")
 		}
-		if !add && !r.deleted(s) {
-			old, err := r.context.Properties(s)
+		if !add && !isDeleted(r, s) {
+			old, err := r.Context.Properties(s)
 			if err != nil {
 				return err
 			}
 			for _, k := range old.Keys() {
 				if _, keep := props.Get(k); !keep {
-					if err := r.setProperty(s, k, graph.Null); err != nil {
+					if err := setProperty(r, s, k, graph.Null); err != nil {
 						return err
 					}
 				}
@@ -232,12 +235,12 @@ func (c *compiler) setItem(i ast.SetItem) func(r *run, f frame) error {
 		for k := range props.Len() {
 			key, v := props.At(k)
 			if v.IsNull() {
-				if err := r.setNull(s, key); err != nil {
+				if err := setNull(r, s, key); err != nil {
 					return err
 				}
 				continue
 			}
-			if err := r.setProperty(s, key, v); err != nil {
+			if err := setProperty(r, s, key, v); err != nil {
 				return err
 			}
 		}
@@ -245,15 +248,15 @@ func (c *compiler) setItem(i ast.SetItem) func(r *run, f frame) error {
 	}
 }
 
-func (r *run) changeLabels(f frame, subject eval, labels []func(*run, frame) ([]string, error), on bool) error {
+func changeLabels(r *eval.Run, f eval.Frame, subject eval.Expr, labels []func(*eval.Run, eval.Frame) ([]string, error), on bool) error {
 	s, err := subject(r, f)
 	if err != nil || s.IsNull() {
 		return err
 	}
 	if s.Kind() != graph.KindNode {
-		return notANode(s)
+		return eval.NotANode(s)
 	}
-	if r.graph.NodeDeleted(s.NodeID()) {
+	if r.Graph.NodeDeleted(s.NodeID()) {
 		return status.New(status.EntityNotFound, "50N42", "Unable to load NODE %d.", s.NodeID())
 	}
 	for _, l := range labels {
@@ -263,53 +266,53 @@ func (r *run) changeLabels(f frame, subject eval, labels []func(*run, frame) ([]
 		}
 		for _, name := range names {
 			if !on {
-				id, known := r.graph.Label(name)
+				id, known := r.Graph.Label(name)
 				if !known {
 					continue
 				}
-				if err := r.keep(propBytes); err != nil {
+				if err := r.Keep(eval.PropBytes); err != nil {
 					return err
 				}
-				changed, err := r.graph.RemoveLabel(s.NodeID(), id)
+				changed, err := r.Graph.RemoveLabel(s.NodeID(), id)
 				if err != nil {
 					return err
 				}
 				if changed {
-					r.counters.LabelsRemoved++
+					executionOf(r).counters.LabelsRemoved++
 				}
 				continue
 			}
-			id, err := r.graph.EnsureLabel(name)
+			id, err := r.Graph.EnsureLabel(name)
 			if err != nil {
 				return err
 			}
-			if err := r.keep(propBytes); err != nil {
+			if err := r.Keep(eval.PropBytes); err != nil {
 				return err
 			}
-			changed, err := r.graph.AddLabel(s.NodeID(), id)
+			changed, err := r.Graph.AddLabel(s.NodeID(), id)
 			if err != nil {
 				return err
 			}
 			if changed {
-				r.counters.LabelsAdded++
+				executionOf(r).counters.LabelsAdded++
 			}
 		}
 	}
 	return nil
 }
 
-func (c *compiler) remove(cl *ast.Remove) func(r *run, f frame) error {
+func (c *compiler) remove(cl *ast.Remove) func(r *eval.Run, f eval.Frame) error {
 	null := &ast.Literal{Value: graph.Null}
-	var acts []func(r *run, f frame) error
+	var acts []func(r *eval.Run, f eval.Frame) error
 	for _, i := range cl.Items {
 		if i.Labels != nil {
-			subject, labels := c.expr(i.Variable), c.createdLabels(i.Labels)
-			acts = append(acts, func(r *run, f frame) error { return r.changeLabels(f, subject, labels, false) })
+			subject, labels := c.Expr(i.Variable), c.createdLabels(i.Labels)
+			acts = append(acts, func(r *eval.Run, f eval.Frame) error { return changeLabels(r, f, subject, labels, false) })
 			continue
 		}
 		acts = append(acts, c.setItem(ast.SetItem{Span: i.Span, Property: i.Property, Dynamic: i.Dynamic, Value: null}))
 	}
-	return func(r *run, f frame) error {
+	return func(r *eval.Run, f eval.Frame) error {
 		for _, a := range acts {
 			if err := a(r, f); err != nil {
 				return err
@@ -319,27 +322,27 @@ func (c *compiler) remove(cl *ast.Remove) func(r *run, f frame) error {
 	}
 }
 
-func (c *compiler) foreach(cl *logical.Foreach) func(r *run, f frame) error {
-	elements := c.elementsOf(cl.List)
+func (c *compiler) foreach(cl *logical.Foreach) func(r *eval.Run, f eval.Frame) error {
+	elements := c.ElementsOf(cl.List)
 	var slot int
 	var ch *chain
-	c.inner(func() {
-		slot = c.bind(cl.Variable.Value, anyVar)
+	c.Inner(func() {
+		slot = c.Bind(cl.Variable.Value, eval.AnyVar)
 		ch = c.pipeline(cl.Body)
 	})
-	return func(r *run, f frame) error {
+	return func(r *eval.Run, f eval.Frame) error {
 		l, err := elements(r, f)
 		if err != nil {
 			return err
 		}
-		for i := range l.n {
-			if err := r.check(); err != nil {
+		for i := range l.N {
+			if err := r.Check(); err != nil {
 				return err
 			}
-			row := append(frame(nil), f...)
-			row[slot] = l.at(i)
-			enough := &errEnough{}
-			if err := drive(ch.build(r, callbackSink(func(frame) error { return nil }), enough), func(push func(frame) error) error { return push(row) }, enough); err != nil {
+			row := append(eval.Frame(nil), f...)
+			row[slot] = l.At(i)
+			enough := &eval.Enough{}
+			if err := eval.Drive(ch.build(r, callbackSink(func(eval.Frame) error { return nil }), enough), func(push func(eval.Frame) error) error { return push(row) }, enough); err != nil {
 				return err
 			}
 		}
@@ -350,31 +353,31 @@ func (c *compiler) foreach(cl *logical.Foreach) func(r *run, f frame) error {
 // merge finds the pattern or creates it as a whole.
 func (c *compiler) merge(cl *ast.Merge) stage {
 	c.reads = true
-	before := c.scope.clone()
+	before := c.Scope.Clone()
 	// The creation has a scope of its own; the pattern's slots take over what it made.
-	made := before.clone()
-	c.scope = made
+	made := before.Clone()
+	c.Scope = made
 	create := c.creation([]*ast.PathPattern{cl.Path}, true)
-	c.scope = before.clone()
-	p := c.onePath(cl.Path, nil)
+	c.Scope = before.Clone()
+	p := c.OnePath(cl.Path, nil)
 	var take [][2]int
-	for name, slot := range c.scope.slots {
-		if _, old := before.slots[name]; !old {
-			take = append(take, [2]int{made.slots[name], slot})
+	for name, slot := range c.Scope.Slots {
+		if _, old := before.Slots[name]; !old {
+			take = append(take, [2]int{made.Slots[name], slot})
 		}
 	}
-	var needed []*patternNode // bound nodes must not be null
-	for _, n := range p.nodes {
-		if n.bound {
+	var needed []*match.Node // bound nodes must not be null
+	for _, n := range p.Nodes {
+		if n.Bound {
 			needed = append(needed, n)
 		}
 	}
 	checks := mergeChecks(p)
 	onCreate, onMatch := c.setItems(cl.OnCreate), c.setItems(cl.OnMatch)
-	return flat(func(r *run, f frame, emit func() error) error {
+	return flat(func(r *eval.Run, f eval.Frame, emit func() error) error {
 		for _, n := range needed {
-			if v := f[n.slot]; v.Kind() != graph.KindNode {
-				return r.notAnEnd(v, relationshipName(cl.Path), n.name)
+			if v := f[n.Slot]; v.Kind() != graph.KindNode {
+				return notAnEnd(r, v, relationshipName(cl.Path), n.Name)
 			}
 		}
 		for _, e := range checks {
@@ -383,8 +386,8 @@ func (c *compiler) merge(cl *ast.Merge) stage {
 			}
 		}
 		// Matches are collected first: ON MATCH must not change what is still being read.
-		var rows []frame
-		err := p.on(r, f, func(f frame) error { rows = append(rows, append(frame(nil), f...)); return nil })
+		var rows []eval.Frame
+		err := p.On(r, f, func(f eval.Frame) error { rows = append(rows, append(eval.Frame(nil), f...)); return nil })
 		if err != nil {
 			return err
 		}
@@ -400,8 +403,8 @@ func (c *compiler) merge(cl *ast.Merge) stage {
 		if len(rows) > 0 {
 			return nil
 		}
-		for _, n := range p.nodes {
-			if err := n.unmet(r, f); err != nil {
+		for _, n := range p.Nodes {
+			if err := checkUnmet(n, r, f); err != nil {
 				return err
 			}
 		}
