@@ -1,4 +1,4 @@
-.PHONY: install dist image provider deploy-test deploy-test-quick troubles-test
+.PHONY: install dist image provider deploy-test deploy-test-quick troubles-test kubernetes-test
 
 # Terraform and OpenTofu both look for providers here.
 PLUGIN_DIR ?= $(HOME)/.terraform.d/plugins
@@ -24,3 +24,5 @@ deploy-test-quick: build ## the part of deploy-test that CI runs
 	scripts/deploy-test quick $(ARGS)
 troubles-test: build ## staged faults, of which diagnose must name the cause first (Linux, root): [ARGS="-k clock"]
 	scripts/deploy-test troubles $(ARGS)
+kubernetes-test: build build/graticule-e409760e ## the chart on a real one-node Kubernetes (Linux with cgroup v1, root)
+	scripts/deploy-test kubernetes $(ARGS)

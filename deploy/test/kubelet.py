@@ -65,10 +65,12 @@ class Kubelet(contextlib.ExitStack):
         name, spec, host = pod["metadata"]["name"], pod["spec"], self.host(pod)
         [container] = spec["containers"]
         fields = {"metadata.name": name, f"metadata.labels['{ZONE_LABEL}']": spec.get("nodeName", "")}
-        env = {
-            e["name"]: fields[e["valueFrom"]["fieldRef"]["fieldPath"]] if "valueFrom" in e else e.get("value", "")
-            for e in container["env"]
-        }
+        env = {e["name"]: e.get("value", "") for e in container["env"]}
+        for variable, source in ((e["name"], e["valueFrom"]) for e in container["env"] if "valueFrom" in e):
+            if ref := source.get("configMapKeyRef"):
+                env[variable] = get("configmap", ref["name"])["data"][ref["key"]]
+            else:
+                env[variable] = fields[source["fieldRef"]["fieldPath"]]
         paths = {}
         for volume in spec["volumes"]:
             claim = volume.get("persistentVolumeClaim", {}).get("claimName")

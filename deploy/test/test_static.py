@@ -1,5 +1,7 @@
 """Checks that start no server."""
 
+import re
+
 import pytest
 from processes import ROOT, run
 from workspace import Workspace
@@ -43,8 +45,23 @@ def test_chart_values():
         "external.domain=db.test": "sourceRanges",
         "backup.recipients={AGE-SECRET-KEY-1}": "recipients",
         "backup.destination=/backups": "destination",
+        "ingress.enabled=true": "ingress.host",
+        "podLabels.tier=1": "podLabels",
     }.items():
         assert error in run(*template, f"--set={value}", fails=True)
+    public = "--set=backup.destination=s3://b,tls.existingSecret=t,tls.privateCA=false,tls.serverName=db.example.com"
+    assert "ca-file" not in run(*template, public) and "--from=https://db.example.com:7473" in run(*template, public)
+
+
+@pytest.mark.quick
+def test_scaling_changes_no_pod_template():
+    def templates(counts):
+        values = ",".join(f"{pool}.replicas={n}" for pool, n in zip(("primary", "secondary", "analytics"), counts, strict=True))
+        rendered = run("helm", "template", "db", CHART, f"--set=auth.existingSecret=s,{values}")
+        return re.findall(r"\n  template:\n(.*?)\n  volumeClaimTemplates:", rendered, re.DOTALL)
+
+    assert len(templates([3, 1, 1])) == 3 and templates([3, 1, 1]) == templates([5, 2, 3])
+    assert templates([3, 0, 0]) == templates([3, 1, 1])[:1]
 
 
 def test_tflint():

@@ -33,18 +33,22 @@ primary:
   resources: { requests: { cpu: 500m, memory: 1Gi } }
   nodeSelector: {}
   tolerations: []
+  # A podAntiAffinity replaces the chart's, which prefers a node of its own for each pod.
+  affinity: {}
 secondary:
   replicas: 0
   storage: 20Gi
   resources: { requests: { cpu: 500m, memory: 1Gi } }
   nodeSelector: {}
   tolerations: []
+  affinity: {}
 analytics:
   replicas: 0
   storage: 20Gi
   resources: { requests: { cpu: "1", memory: 4Gi } }
   nodeSelector: {}
   tolerations: []
+  affinity: {}
 
 # Gives a pool without a memory limit one equal to its request. Without a limit a server sizes itself for the whole node.
 limitMemory: true
@@ -56,8 +60,14 @@ zoneSpread: ScheduleAnyway
 restartWaitSeconds: 120
 # How long a stopping server keeps serving while Services and load balancers take it out.
 drainSeconds: 15
+# For all objects and pods; for pods only.
+commonLabels: {}
+podLabels: {}
 podAnnotations: {}
 serviceAccountAnnotations: {}
+# For the servers, such as a folder for LOAD CSV.
+extraVolumes: []
+extraVolumeMounts: []
 
 # Server settings, such as `db.transaction.timeout: 30s`.
 settings: {}
@@ -70,6 +80,10 @@ otlpEndpoint: ""
 tls:
   # A Secret with tls.crt, tls.key and ca.crt, as cert-manager writes it. Bolt then requires TLS.
   existingSecret: ""
+  # For a certificate from a public authority, which has no ca.crt and no name in the cluster's domain: turn privateCA off,
+  # and give a name in the certificate under which the backup job and `helm test` reach the Service.
+  privateCA: true
+  serverName: ""
 
 # The region's endpoint. Drivers need only this address.
 service:
@@ -85,6 +99,14 @@ service:
   # For a LoadBalancer: the networks that may connect, and Cluster or Local.
   sourceRanges: []
   externalTrafficPolicy: ""
+
+# The console and the HTTP APIs; drivers use the Service. With tls.existingSecret the controller must speak HTTPS to the pods.
+ingress:
+  enabled: false
+  host: ""
+  className: ""
+  annotations: {}
+  tlsSecret: ""
 
 # Each list holds NetworkPolicy peers, such as { namespaceSelector: ... } or { ipBlock: ... }.
 networkPolicy:
@@ -103,9 +125,18 @@ external:
   annotations: {}
   sourceRanges: []
 
+# Objects of the Prometheus Operator: scraping, and the alert rules. Enable the rules in one release per Prometheus.
 serviceMonitor:
   enabled: false
   labels: {}
+prometheusRule:
+  enabled: false
+  labels: {}
+# A ConfigMap for Grafana's sidecar. Without labels it gets `grafana_dashboard: "1"`.
+dashboards:
+  enabled: false
+  labels: {}
+  annotations: {}
 
 # Archives and standbys are options of a database. The servers reach a bucket with `env`, `envFrom` or their service account.
 archive:

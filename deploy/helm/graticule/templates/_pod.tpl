@@ -3,6 +3,17 @@ app.kubernetes.io/name: graticule
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
+{{/* Selectors cannot change, so they lack the user's labels. The chart's own labels win. */}}
+{{- define "graticule.objectLabels" -}}
+{{ merge (include "graticule.labels" . | fromYaml) (.Values.commonLabels | default dict) | toYaml }}
+{{- end }}
+
+{{/* The labels of a pod without those that the chart selects by. */}}
+{{- define "graticule.podLabels" -}}
+{{- $labels := merge (include "graticule.labels" . | fromYaml) (.Values.podLabels | default dict) (.Values.commonLabels | default dict) -}}
+{{ omit $labels "app.kubernetes.io/component" "graticule/pool" "graticule/endpoint" | toYaml }}
+{{- end }}
+
 {{/* Labels of the server pods, which the backup job's pods lack. */}}
 {{- define "graticule.serverLabels" -}}
 {{ include "graticule.labels" . }}
@@ -14,7 +25,7 @@ app.kubernetes.io/component: server
 {{ if kindIs "string" . }}{{ . }}{{ else }}{{ toJson . }}{{ end }}
 {{- end }}
 
-{{/* What the pods of the servers and of the backup job have in common. It ends inside `volumes`. */}}
+{{/* What the pods of the servers, the backup job and the test have in common. It ends inside `volumes`. */}}
 {{- define "graticule.pod" -}}
 serviceAccountName: {{ .Release.Name }}
 automountServiceAccountToken: false

@@ -6,13 +6,22 @@
 {{ .Release.Name }}-servers.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
 
-{{/* The settings of all servers of the release. */}}
-{{- define "graticule.settings" -}}
-{{- $primaries := add .Values.primary.replicas (len .Values.seeds) }}
-{{- $secondaries := add .Values.secondary.replicas .Values.analytics.replicas .Values.remoteSecondaries }}
-{{- if or (lt $primaries 1) (gt $primaries 11) (gt $secondaries 20) }}
-{{- fail "a cluster needs 1 to 11 primaries (primary.replicas and seeds together) and at most 20 secondaries" }}
+{{/* The HTTP address of the release for its jobs. */}}
+{{- define "graticule.httpAddress" -}}
+{{- if .Values.tls.existingSecret -}}
+https://{{ .Values.tls.serverName | default (include "graticule.serviceHost" .) }}:7473
+{{- else -}}
+{{ include "graticule.serviceHost" . }}:7474
 {{- end }}
+{{- end }}
+
+{{/* Not empty if the jobs must trust the ca.crt of the TLS Secret. */}}
+{{- define "graticule.privateCA" -}}
+{{ if and .Values.tls.existingSecret (ne (toString .Values.tls.privateCA) "false") }}true{{ end }}
+{{- end }}
+
+{{/* The settings of all servers of the release. None may depend on a number of replicas: see bootstrap.yaml. */}}
+{{- define "graticule.settings" -}}
 {{- $headless := include "graticule.headlessHost" . }}
 {{- $domain := .Values.external.domain | default $headless }}
 {{- $short := printf "%s.%s" .Release.Name .Release.Namespace }}
@@ -21,11 +30,11 @@ server.name: $(POD_NAME)
 server.region: {{ quote .Values.region }}
 server.zone: $(POD_ZONE)
 server.default_advertised_address: $(POD_NAME).{{ $domain }}
-server.http.allowed_hosts: {{ concat $hosts (list (print "." $headless) (print "." $domain)) .Values.service.hosts | uniq | join "," | quote }}
+server.http.allowed_hosts: {{ concat $hosts (list (print "." $headless) (print "." $domain)) .Values.service.hosts (list .Values.tls.serverName (.Values.ingress).host) | compact | uniq | join "," | quote }}
 dbms.cluster.endpoints: {{ $headless }}:6000{{ range .Values.seeds }},{{ . }}:6000{{ end }}
-dbms.cluster.minimum_initial_system_primaries_count: {{ $primaries }}
-initial.dbms.default_primaries_count: {{ $primaries }}
-initial.dbms.default_secondaries_count: {{ $secondaries }}
+dbms.cluster.minimum_initial_system_primaries_count: $(BOOTSTRAP_PRIMARIES)
+initial.dbms.default_primaries_count: $(BOOTSTRAP_PRIMARIES)
+initial.dbms.default_secondaries_count: $(BOOTSTRAP_SECONDARIES)
 initial.dbms.automatically_enable_free_servers: true
 dbms.routing.default_router: {{ if .Values.external.domain }}CLIENT{{ else }}SERVER{{ end }}
 server.shutdown.drain_time: {{ int .Values.drainSeconds }}s

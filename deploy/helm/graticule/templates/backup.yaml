@@ -3,7 +3,7 @@ apiVersion: batch/v1
 kind: CronJob
 metadata:
   name: {{ .Release.Name }}-backup
-  labels: {{- include "graticule.labels" . | nindent 4 }}
+  labels: {{- include "graticule.objectLabels" . | nindent 4 }}
 spec:
   schedule: {{ quote .Values.backup.schedule }}
   concurrencyPolicy: Forbid
@@ -13,7 +13,7 @@ spec:
       activeDeadlineSeconds: {{ .Values.backup.deadlineSeconds | default 72000 | int }}
       template:
         metadata:
-          labels: {{- include "graticule.labels" . | nindent 12 }}
+          labels: {{- include "graticule.podLabels" . | nindent 12 }}
         spec:
           {{- include "graticule.pod" . | nindent 10 }}
           restartPolicy: Never
@@ -31,11 +31,9 @@ spec:
                 {{- range .Values.backup.recipients }}
                 - --recipient={{ . }}
                 {{- end }}
-                {{- if .Values.tls.existingSecret }}
-                - --from=https://{{ include "graticule.serviceHost" . }}:7473
+                - --from={{ include "graticule.httpAddress" . }}
+                {{- if include "graticule.privateCA" . }}
                 - --ca-file=/etc/graticule/ca.crt
-                {{- else }}
-                - --from={{ include "graticule.serviceHost" . }}:7474
                 {{- end }}
               resources: { requests: { cpu: 100m, memory: 256Mi } }
               volumeMounts:

@@ -11,7 +11,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ $pod }}
-  labels: {{- include "graticule.labels" $ | nindent 4 }}
+  labels: {{- include "graticule.objectLabels" $ | nindent 4 }}
   annotations: {{ merge $dns $.Values.external.annotations | toJson }}
 spec:
   type: LoadBalancer

@@ -7,7 +7,7 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: {{ .Release.Name }}
-  labels: {{- include "graticule.labels" . | nindent 4 }}
+  labels: {{- include "graticule.objectLabels" . | nindent 4 }}
 spec:
   podSelector:
     matchLabels: {{- include "graticule.serverLabels" . | nindent 6 }}

@@ -2,7 +2,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ .Release.Name }}
-  labels: {{- include "graticule.labels" . | nindent 4 }}
+  labels: {{- include "graticule.objectLabels" . | nindent 4 }}
   annotations: {{ toJson .Values.service.annotations }}
 spec:
   type: {{ .Values.service.type }}
@@ -31,7 +31,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ .Release.Name }}-servers
-  labels: {{- include "graticule.serverLabels" . | nindent 4 }}
+  labels: {{ merge (include "graticule.serverLabels" . | fromYaml) (.Values.commonLabels | default dict) | toJson }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true

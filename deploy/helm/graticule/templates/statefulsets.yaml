@@ -11,7 +11,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $.Release.Name }}-{{ $kind }}
-  labels: {{- include "graticule.labels" $ | nindent 4 }}
+  labels: {{- include "graticule.objectLabels" $ | nindent 4 }}
 spec:
   serviceName: {{ $.Release.Name }}-servers
   replicas: {{ $pool.replicas }}
@@ -25,7 +25,8 @@ spec:
   template:
     metadata:
       labels:
-        {{- include "graticule.serverLabels" $ | nindent 8 }}
+        {{- include "graticule.podLabels" $ | nindent 8 }}
+        app.kubernetes.io/component: server
         graticule/pool: {{ $kind }}
         {{- if or (ne $kind "analytics") (not (or $.Values.primary.replicas $.Values.secondary.replicas)) }}
         graticule/endpoint: "true"
@@ -41,6 +42,9 @@ spec:
         {{- with ($.Values.archive).existingClaim }}
         - { name: archives, persistentVolumeClaim: { claimName: {{ quote . }} } }
         {{- end }}
+        {{- range $.Values.extraVolumes }}
+        - {{ toJson . }}
+        {{- end }}
       terminationGracePeriodSeconds: {{ add $.Values.restartWaitSeconds (int $.Values.drainSeconds) 60 }}
       priorityClassName: {{ $.Values.priorityClassName | default "" | quote }}
       nodeSelector: {{ toJson $pool.nodeSelector }}
@@ -51,10 +55,15 @@ spec:
           whenUnsatisfiable: {{ $.Values.zoneSpread }}
           labelSelector: *pool
       affinity:
+        {{- range $name, $rules := $pool.affinity }}
+        {{ $name }}: {{ toJson $rules }}
+        {{- end }}
+        {{- if not (hasKey ($pool.affinity | default dict) "podAntiAffinity") }}
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
             - weight: 100
               podAffinityTerm: { topologyKey: kubernetes.io/hostname, labelSelector: *pool }
+        {{- end }}
       containers:
         - name: server
           {{- include "graticule.container" $ | nindent 10 }}
@@ -62,6 +71,10 @@ spec:
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
             - name: POD_ZONE
               valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } }
+            - name: BOOTSTRAP_PRIMARIES
+              valueFrom: { configMapKeyRef: { name: {{ $.Release.Name }}-bootstrap, key: primaries } }
+            - name: BOOTSTRAP_SECONDARIES
+              valueFrom: { configMapKeyRef: { name: {{ $.Release.Name }}-bootstrap, key: secondaries } }
             - { name: NEO4J_AUTH_FILE, value: /etc/graticule/auth }
             - { name: NEO4J_server_cluster_secret_FILE, value: /etc/graticule/cluster-secret }
             {{- if or $.Values.auth.acceptedSecret $.Values.auth.rotating }}
@@ -94,27 +107,18 @@ spec:
             httpGet: { path: /live, port: http }
             timeoutSeconds: 5
             failureThreshold: 6
+          # The disruption budget counts ready pods, so one that lost its volume is not ready before it votes again.
           readinessProbe:
-            httpGet: { path: "/ready?quorum=true{{ if ne (toString $.Values.service.failOpen) "false" }}&failOpen=true{{ end }}", port: http }
+            httpGet: { path: "/ready?votes=true&quorum=true{{ if ne (toString $.Values.service.failOpen) "false" }}&failOpen=true{{ end }}", port: http }
             periodSeconds: 3
             timeoutSeconds: 3
           {{- if eq $kind "primary" }}
-          # The controller waits only until the previous pod is ready. This waits until every primary of the
-          # cluster, in any region, is up and has caught up.
+          # The controller waits only until the previous pod is ready. This waits until all primaries that share a
+          # database with this one, in any region, are up and have caught up.
           lifecycle:
             preStop:
               exec:
-                command:
-                  - graticule
-                  - health
-                  - --replicated
-                  - --wait={{ $.Values.restartWaitSeconds }}s
-                  {{- range until (int $pool.replicas) }}
-                  - {{ $.Release.Name }}-primary-{{ . }}.{{ include "graticule.headlessHost" $ }}:7474
-                  {{- end }}
-                  {{- range $.Values.seeds }}
-                  - {{ . }}:7474
-                  {{- end }}
+                command: [graticule, health, --replicated, --stopping, --wait={{ $.Values.restartWaitSeconds }}s, "localhost:7474"]
           {{- end }}
           resources: {{ toJson $resources }}
           volumeMounts:
@@ -125,6 +129,9 @@ spec:
             {{- end }}
             {{- if ($.Values.archive).existingClaim }}
             - { name: archives, mountPath: /archives }
+            {{- end }}
+            {{- range $.Values.extraVolumeMounts }}
+            - {{ toJson . }}
             {{- end }}
   volumeClaimTemplates:
     - metadata: { name: data }
@@ -139,7 +146,7 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: {{ $.Release.Name }}-{{ $kind }}
-  labels: {{- include "graticule.labels" $ | nindent 4 }}
+  labels: {{- include "graticule.objectLabels" $ | nindent 4 }}
 spec:
   maxUnavailable: 1
   selector:
