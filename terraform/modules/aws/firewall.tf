@@ -53,3 +53,17 @@ resource "aws_vpc_security_group_ingress_rule" "cluster" {
   to_port           = 6000
   cidr_ipv4         = "${aws_network_interface.server[each.value.server].private_ip}/32"
 }
+
+resource "aws_vpc_security_group_ingress_rule" "metrics" {
+  for_each = {
+    for pair in setproduct(keys(var.regions), distinct(var.metrics_cidrs)) : join("/", pair) => { region = pair[0], cidr = pair[1] }
+  }
+
+  region            = each.value.region
+  security_group_id = aws_security_group.cluster[each.value.region].id
+  description       = "Prometheus"
+  ip_protocol       = "tcp"
+  from_port         = 2004
+  to_port           = 2004
+  cidr_ipv4         = each.value.cidr
+}

@@ -20,6 +20,7 @@ module "machines" {
   tls            = var.tls
   settings       = var.settings
   otlp_endpoint  = var.otlp_endpoint
+  metrics        = length(var.metrics_cidrs) > 0
   backup         = merge(var.backup, { uri = local.backup_uri, region = data.aws_region.home.region })
   environment    = { AWS_REGION = data.aws_region.home.region }
 

@@ -22,6 +22,7 @@ module "machines" {
   tls            = var.tls
   settings       = var.settings
   otlp_endpoint  = var.otlp_endpoint
+  metrics        = length(var.metrics_cidrs) > 0
   backup         = merge(var.backup, { uri = local.backup_uri, region = lower(google_storage_bucket.cluster.location) })
 
   package_sha256     = var.package_sha256

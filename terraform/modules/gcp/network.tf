@@ -63,12 +63,13 @@ resource "google_compute_firewall" "cluster" {
 }
 
 resource "google_compute_firewall" "tcp" {
-  for_each = {
+  for_each = { for name, rule in {
+    metrics = { ports = ["2004"], from = var.metrics_cidrs }
     clients = { ports = values(local.client_ports), from = concat([for r in var.regions : r.cidr], var.client_cidrs) }
     # Google's health checkers, and SSH through Identity-Aware Proxy.
     health = { ports = [local.client_ports.https], from = ["35.191.0.0/16", "130.211.0.0/22"] }
     iap    = { ports = ["22"], from = ["35.235.240.0/20"] }
-  }
+  } : name => rule if name != "metrics" || length(var.metrics_cidrs) > 0 } # a rule without sources admits everybody
 
   project                 = var.project
   name                    = "${var.name}-${each.key}"

@@ -65,3 +65,8 @@ output "archive_uri" {
   value       = "${trimsuffix(local.backup_uri, "/backups")}/archives"
   depends_on  = [google_storage_bucket_iam_member.write]
 }
+
+output "prometheus_targets" {
+  description = "The metrics ports, in the format of Prometheus's file_sd_configs. Empty without metrics_cidrs."
+  value       = module.machines.prometheus_targets
+}

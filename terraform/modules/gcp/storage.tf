@@ -78,6 +78,10 @@ resource "google_storage_bucket_object" "update" {
   bucket  = google_storage_bucket.cluster.name
   name    = "servers/${each.key}.sh"
   content = module.machines.update_scripts[each.key]
+  # Without it the provider plans no new checksums for content that is unknown until the apply, as with a renewed
+  # certificate, and then fails on its own plan.
+  source_md5hash = md5(module.machines.update_scripts[each.key])
+
   depends_on = [
     google_storage_bucket_object.package, google_secret_manager_secret_version.cluster, google_dns_record_set.server,
   ]

@@ -80,6 +80,17 @@ variable "client_cidrs" {
   }
 }
 
+variable "metrics_cidrs" {
+  description = "Networks that may read the Prometheus metrics on port 2004, without a login or TLS. The first one restarts the servers in turn."
+  type        = list(string)
+  default     = []
+
+  validation {
+    condition     = alltrue([for cidr in var.metrics_cidrs : can(cidrnetmask(cidr))])
+    error_message = "metrics_cidrs must be IPv4 networks, such as 10.8.0.0/16."
+  }
+}
+
 variable "tls" {
   description = "PEM certificate for DOMAIN and *.DOMAIN, its key and its authority; generated if null."
   type        = object({ certificate = string, private_key = string, ca = string })

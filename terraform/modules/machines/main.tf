@@ -48,6 +48,10 @@ locals {
     { for name in local.identity_names : "dbms.backup.identity_file" => "/etc/graticule/${name}" },
   )
 
+  metrics_settings = {
+    for name, value in { enabled = "true", endpoint = "0.0.0.0:2004" } : "server.metrics.prometheus.${name}" => value if var.metrics
+  }
+
   # Files of /etc/graticule. A change to any of them needs a restart.
   files = {
     for name in keys(local.servers) : name => merge(local.provider_ca_file, {
@@ -119,5 +123,5 @@ module "config" {
     "dbms.routing.default_router" = "SERVER"
     # Longer than the load balancers take to notice a failing probe.
     "server.shutdown.drain_time" = "20s"
-  }, local.file_settings, var.settings)
+  }, local.file_settings, local.metrics_settings, var.settings)
 }

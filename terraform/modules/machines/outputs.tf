@@ -66,3 +66,8 @@ output "cluster" {
     topology       = module.config.topology
   }
 }
+
+output "prometheus_targets" {
+  description = "The metrics ports, in the format of Prometheus's file_sd_configs."
+  value       = [for name, s in local.staying : { targets = ["${s.host}:2004"], labels = { instance = name } } if var.metrics]
+}

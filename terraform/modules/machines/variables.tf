@@ -110,6 +110,12 @@ variable "otlp_endpoint" {
   default     = null
 }
 
+variable "metrics" {
+  description = "Whether the servers open their metrics port, 2004."
+  type        = bool
+  default     = false
+}
+
 variable "package_sha256" {
   description = "SHA-256 of the archive, as in SHA256SUMS. A `package` that is a URL needs it."
   type        = string

@@ -62,6 +62,31 @@ run "new_and_existing_networks" {
   }
 }
 
+run "monitoring" {
+  command = plan
+  variables {
+    metrics_cidrs = ["10.9.0.0/24"]
+    otlp_endpoint = "http://collector.test:4318"
+  }
+  assert {
+    condition     = [for rule in aws_vpc_security_group_ingress_rule.metrics : rule.cidr_ipv4] == ["10.9.0.0/24", "10.9.0.0/24", "10.9.0.0/24"]
+    error_message = "Only the scraper's network may reach the metrics port."
+  }
+  assert {
+    condition     = length(output.prometheus_targets) == 4 && alltrue([for t in output.prometheus_targets : endswith(t.targets[0], ".graph.test:2004")])
+    error_message = "Every server must be a target."
+  }
+  assert {
+    condition = alltrue([
+      for script in values(module.machines.update_scripts) : alltrue([
+        strcontains(base64decode(regex("graticule.conf:([^ ']+)", script)[0]), "server.metrics.prometheus.endpoint=0.0.0.0:2004"),
+        strcontains(base64decode(regex("[' ]environment:([^ ']+)", script)[0]), "OTEL_EXPORTER_OTLP_ENDPOINT='http://collector.test:4318'"),
+      ])
+    ])
+    error_message = "The servers must open the port and export their traces."
+  }
+}
+
 run "archives" {
   variables {
     archive_locations = ["s3://dr/site-a"]

@@ -47,6 +47,10 @@ run "three_regions" {
     error_message = "Nothing may be open to the internet."
   }
   assert {
+    condition     = !contains(keys(google_compute_firewall.tcp), "metrics") && length(output.prometheus_targets) == 0
+    error_message = "The metrics port must be closed by default."
+  }
+  assert {
     condition     = length(google_dns_record_set.global.routing_policy[0].geo) == 3
     error_message = "The global name must cover every region."
   }
@@ -61,6 +65,31 @@ run "three_regions" {
   assert {
     condition     = strcontains(module.machines.update_scripts["us-east1-primary-1"], "BACKUP_ORDER='https://europe-west1-analytics-1")
     error_message = "A server in the bucket's region must take the backup."
+  }
+}
+
+run "monitoring" {
+  command = plan
+  variables {
+    metrics_cidrs = ["10.9.0.0/24"]
+    otlp_endpoint = "http://collector.test:4318"
+  }
+  assert {
+    condition     = google_compute_firewall.tcp["metrics"].source_ranges == toset(["10.9.0.0/24"])
+    error_message = "Only the scraper's network may reach the metrics port."
+  }
+  assert {
+    condition     = length(output.prometheus_targets) == 4 && alltrue([for t in output.prometheus_targets : endswith(t.targets[0], ".graph.test:2004")])
+    error_message = "Every server must be a target."
+  }
+  assert {
+    condition = alltrue([
+      for script in values(module.machines.update_scripts) : alltrue([
+        strcontains(base64decode(regex("graticule.conf:([^ ']+)", script)[0]), "server.metrics.prometheus.endpoint=0.0.0.0:2004"),
+        strcontains(base64decode(regex("[' ]environment:([^ ']+)", script)[0]), "OTEL_EXPORTER_OTLP_ENDPOINT='http://collector.test:4318'"),
+      ])
+    ])
+    error_message = "The servers must open the port and export their traces."
   }
 }
 
