@@ -2,8 +2,8 @@
 // start order; shutdown is its reverse.
 //
 // This package holds configuration, listeners and wiring. The work is done by the components under internal/, each of
-// which declares the interfaces it needs and imports only those before it: local, peer, auth, system, replica,
-// controller, admin, session, httpapi. wiring.go connects them.
+// which declares the interfaces it needs. docs/ARCHITECTURE.md describes the main ones, internal/testing/layering has
+// the import order of all, and wiring.go connects them.
 //
 // All goroutines are in one group that Run waits for. Node.mu serializes changes of settings.
 package node
