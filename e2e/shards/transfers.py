@@ -47,7 +47,7 @@ class Run:
         self.tasks: list[Future[None]] = []
         self.counts: collections.Counter[str] = collections.Counter()
         self.relay: subprocess.Popen[bytes] | None = None
-        self.stopped = False
+        self.stopped = self.shard_added = self.split_done = False
 
     def command(self, *arguments: str) -> subprocess.Popen[bytes]:
         return subprocess.Popen([sys.executable, EXAMPLE / "bank.py", *arguments])
@@ -69,6 +69,8 @@ class Run:
     def send(self, client: int) -> None:
         mine = self.transfers[client::CLIENTS]
         for i, t in enumerate(mine):
+            if i == len(mine) * 9 // 10:  # so that some transfers follow the split, however slow it is
+                wait_until("the split", lambda: self.split_done or self.stopped, PATIENCE)
             assert not self.stopped
             self.outcomes[t.id] = self.bank.transfer(*t)
             if i % 20 == 19 and self.outcomes[(old := mine[i // 2]).id]:  # perhaps in another shard by now
@@ -104,6 +106,9 @@ class Run:
             self.reach((i + 0.8) / 10)
             self.cluster.start(server)
             wait_until(f"{server.name} is back", server.ready, PATIENCE)
+            if i == 2:  # a new shard needs all three zones of its region
+                wait_until("the new shard exists", lambda: self.command("add-shard", "bank.eu2", "eu").wait() == 0)
+                self.shard_added = True
 
     def travel(self) -> None:
         for share, shard in ((0.15, "bank.eu"), (0.35, "bank.us"), (0.55, "bank.eu"), (0.75, "bank.ap")):
@@ -113,9 +118,10 @@ class Run:
 
     def split(self) -> None:
         self.reach(0.4)
+        wait_until("the new shard exists", lambda: self.shard_added or self.stopped, PATIENCE)
         self.bank.split("bank.eu", "bank.eu2", "eu", "eu-20")
         print(f"split after {len(self.outcomes)} transfers", flush=True)
-        assert len(self.outcomes) < len(self.transfers), "the split has outlasted the transfers"
+        self.split_done = True
 
     def run(self) -> None:
         for region in REGIONS:
