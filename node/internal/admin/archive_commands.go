@@ -259,6 +259,7 @@ func (a *administration) fetchSource(d *catalog.Database, seed replica.Seed) (er
 	}
 	more := a.step.archiving.seed
 	seed.Until, seed.Standby, seed.Remote = more.Until, more.Standby, more.Remote
+	seed.Barred = a.t.Grants().BarredSeeds(d.Name)
 	a.step.archiving.restored, err = a.n.Replicas.FetchSeed(a.ctx, a.state, d, seed)
 	return err
 }

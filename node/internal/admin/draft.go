@@ -114,6 +114,9 @@ func (d *Draft) add(ctx context.Context, c *commander, s *step) error {
 			return err
 		}
 	}
+	if err := mayExport(c.t.Grants(), d.state, next); err != nil {
+		return err
+	}
 	switch {
 	case !s.told:
 		err = c.t.TakeMemory(int64(len(a.command.Encode())))
