@@ -26,7 +26,7 @@ const (
 // Actor describes a client for the security log. ctx may carry its trace.
 func (c *Client) Actor(ctx context.Context, user, provider string) securitylog.Actor {
 	return securitylog.Actor{
-		User: user, Provider: provider, Client: c.Client, Source: c.ID, TraceID: traceIDOf(observe.Traceparent(ctx)),
+		User: user, Provider: provider, DN: c.DN, Client: c.Client, Source: c.ID, TraceID: traceIDOf(observe.Traceparent(ctx)),
 	}
 }
 
@@ -52,43 +52,84 @@ func (t *Transaction) actor() securitylog.Actor {
 	return who
 }
 
-// administrativeVerbs begin the names of the procedures in dbms.* and apoc.trigger.* that change something.
-var administrativeVerbs = strings.Fields(`set kill clear reload cordon uncordon deallocate reallocate recreate pin unpin
-	quarantine unquarantine secondaryreplication install drop start stop add remove pause resume`)
+// Procedures in dbms.* and apoc.trigger.* count as administrative unless the last part of their name says that they
+// only read, so a new one is logged by default.
+var (
+	readingVerbs = strings.Fields("list show check get status plan query")
+	readingNouns = strings.Fields(`clientconfig components events formatlevel info licenseagreementdetails protocols
+		restores role standbys survivability upgradestatus`)
+	maintenance = strings.Fields("db.checkpoint db.clearquerycaches db.prepareforreplanning")
+)
 
-func administrative(c exec.Call) bool {
-	if !hasPrefixFold(c.Name, "dbms.") && !hasPrefixFold(c.Name, "apoc.trigger.") {
-		return false
+// Administrative reports whether the calls of a procedure belong in the security log.
+func Administrative(procedure string) bool {
+	if !hasPrefixFold(procedure, "dbms.") && !hasPrefixFold(procedure, "apoc.trigger.") {
+		return slices.ContainsFunc(maintenance, func(name string) bool { return strings.EqualFold(name, procedure) })
 	}
-	last := strings.ToLower(c.Name[strings.LastIndexByte(c.Name, '.')+1:])
-	return last == "upgrade" || slices.ContainsFunc(administrativeVerbs, func(verb string) bool { return strings.HasPrefix(last, verb) })
+	last := strings.ToLower(procedure[strings.LastIndexByte(procedure, '.')+1:])
+	return !slices.Contains(readingNouns, last) &&
+		!slices.ContainsFunc(readingVerbs, func(verb string) bool { return strings.HasPrefix(last, verb) })
 }
 
 func hasPrefixFold(s, prefix string) bool {
 	return strings.EqualFold(s[:min(len(s), len(prefix))], prefix)
 }
 
-// Calls notes that a procedure is about to run, or is refused. An administrative one that the statement does not name,
-// because it runs within apoc.cypher.run or the like, is recorded now, by the server that runs it. Any goroutine of the
-// statement may call it.
+// Calls notes that a procedure is about to run, or is refused. Any goroutine of the statement may call it.
 func (t *Transaction) Calls(procedure string, refused error) {
-	if !administrative(exec.Call{Name: procedure}) {
-		return
+	if refused != nil && Administrative(procedure) && !t.names(procedure) {
+		t.recordCall(procedure, "", refused)
 	}
+}
+
+// Called notes that an administrative procedure has run. Its arguments go into the line of the statement. If that does
+// not name the procedure, as within apoc.cypher.run, or is logged by another server, the call gets a line of its own.
+func (t *Transaction) Called(p *exec.Procedure, args []graph.Value, err error) {
+	call := callText(p, args, err != nil)
+	if !t.logsHere() || !t.names(p.Name) || !t.Statement().did(call) {
+		t.recordCall(p.Name, call, err)
+	}
+}
+
+// names reports whether the current statement calls a procedure itself.
+func (t *Transaction) names(procedure string) bool {
 	s := t.Statement()
-	if s == nil || s.prepared == nil ||
-		slices.ContainsFunc(s.prepared.Calls(), func(c exec.Call) bool { return strings.EqualFold(c.Name, procedure) }) {
-		return
-	}
-	if !t.once(procedure) {
-		return
-	}
+	return s != nil && s.prepared != nil &&
+		slices.ContainsFunc(s.prepared.Calls(), func(c exec.Call) bool { return strings.EqualFold(c.Name, procedure) })
+}
+
+func (t *Transaction) recordCall(procedure, call string, err error) {
 	e := securitylog.Event{Actor: t.actor(), Kind: securitylog.Command, Outcome: securitylog.Unknown, Database: t.request.Database}
-	e.Message, e.Parameters = commandText(s.text, nil, s.params)
-	if e.Message = procedure + " within " + e.Message; refused != nil {
-		e.Outcome, e.Code = securitylog.Failure, failure.Of(refused).Code
+	if err != nil {
+		e.Outcome, e.Code = securitylog.Failure, failure.Of(err).Code
 	}
+	if !t.once(procedure + call + e.Code) {
+		return
+	}
+	if s := t.Statement(); s != nil {
+		e.Message, e.Parameters = queryText(s.text, s.params)
+	}
+	e.Message = withEffects(procedure+" within "+e.Message, call)
 	t.tracker.Security.Record(e)
+}
+
+// did adds an effect to the statement's line, unless that has too many.
+func (s *Statement) did(effect string) (added bool) {
+	s.recording.Lock()
+	defer s.recording.Unlock()
+	if len(s.effects) < recordedMax && !slices.Contains(s.effects, effect) {
+		s.effects = append(s.effects, effect)
+	}
+	return slices.Contains(s.effects, effect)
+}
+
+// withEffects appends, as a comment, what the text of a statement does not show.
+func withEffects(text string, effects ...string) string {
+	effects = slices.DeleteFunc(slices.Clone(effects), func(effect string) bool { return effect == "" || text == "CALL "+effect })
+	if len(effects) == 0 {
+		return text
+	}
+	return text + " // " + strings.Join(effects, "; ")
 }
 
 // logsHere reports whether this server writes the transaction's events. Those of another server's client are written
@@ -104,10 +145,9 @@ func (s *Statement) audited() (audited, transactional bool) {
 		return false, false
 	}
 	switch p.Command().(type) {
-	case nil:
-		return slices.ContainsFunc(p.Calls(), administrative), false
-	case *ast.Show:
-		return false, false
+	case nil, *ast.Show:
+		return slices.ContainsFunc(p.Calls(), func(c exec.Call) bool { return Administrative(c.Name) }) ||
+			slices.ContainsFunc(p.Shown(), func(c ast.Command) bool { _, ends := c.(*ast.Terminate); return ends }), false
 	case *ast.Terminate:
 		return true, false
 	}
@@ -126,6 +166,12 @@ func (s *Statement) audit(err error) {
 	if err != nil { // its message may quote a secret
 		e.Outcome, e.Code = securitylog.Failure, failure.Of(err).Code
 	}
+	if refusalIn(err) != nil { // anybody can send a long command, but only one that may have had an effect must be whole
+		e.Message, e.Parameters = cutAt(e.Message, textMax), cutAt(e.Parameters, textMax)
+	}
+	s.recording.Lock()
+	e.Message = withEffects(e.Message, s.effects...)
+	s.recording.Unlock()
 	if t.request.Explicit && transactional && err == nil {
 		if len(t.uncommitted) < auditedMax && !t.ended {
 			t.uncommitted = append(t.uncommitted, e)
@@ -192,7 +238,7 @@ func (t *Transaction) Terminate(g *auth.Grants, ids []string) ([][]graph.Value, 
 		defer s.recording.Unlock()
 		for _, row := range rows {
 			if !row[1].IsNull() {
-				s.terminated = append(s.terminated, row[0].AsString())
+				s.effects = append(s.effects, "terminated "+row[0].AsString()+" of "+nameText(row[1].AsString()))
 			}
 		}
 	}

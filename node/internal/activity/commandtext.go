@@ -4,13 +4,11 @@ import (
 	"strings"
 
 	"graticule/cypher/ast"
-	"graticule/cypher/fn"
 	"graticule/graph"
-	"graticule/node/internal/redact"
 )
 
-// commandText returns an administration command and its parameters for the security log. Unlike the query log, which
-// drops every literal near a password, it must name the user and the role.
+// commandText returns an administration command and its parameters for the security log. command is nil for a
+// query. Unlike the query log, which drops every literal near a password, it must say what was done to what.
 func commandText(text string, command ast.Command, params *graph.Map) (shown, parameters string) {
 	w := commandWriter{params: params}
 	switch c := command.(type) {
@@ -22,25 +20,10 @@ func commandText(text string, command ast.Command, params *graph.Map) (shown, pa
 		return w.change(&c.UserChange), ""
 	case *ast.SetOwnPassword:
 		return "ALTER CURRENT USER SET PASSWORD FROM '******' TO '******'", ""
+	case nil, *ast.Show, *ast.Terminate:
+		return queryText(text, params)
 	}
-	shown, secret := redact.Statement(text)
-	used := graph.NewMap(0)
-	for i := range params.Len() {
-		if key, v := params.At(i); strings.Contains(text, "$"+key) || strings.Contains(text, "$`"+key) {
-			used.Put(key, v)
-		}
-	}
-	switch command.(type) {
-	case *ast.DropUser, *ast.RenameUser, *ast.CreateRole, *ast.DropRole, *ast.RenameRole, *ast.GrantRoles, *ast.GrantPrivilege:
-		if used.Len() > 0 { // they are all names
-			parameters = fn.ToText(graph.MapOf(used))
-		}
-	default:
-		if used.Len() > 0 && !secret {
-			parameters = mapText(used)
-		}
-	}
-	return shown, parameters
+	return render(text, params, placesIn(text, command))
 }
 
 type commandWriter struct {
@@ -68,19 +51,16 @@ func (w *commandWriter) name(t ast.Text) string {
 	if v, _ := w.params.Get(t.Parameter); t.Parameter != "" && v.Kind() == graph.KindString {
 		name = v.AsString()
 	}
-	if name != "" && strings.Trim(strings.ToLower(name), "abcdefghijklmnopqrstuvwxyz0123456789_") == "" {
-		return name
-	}
-	return "`" + strings.ReplaceAll(name, "`", "``") + "`"
+	return nameText(name)
 }
 
 func (w *commandWriter) value(e ast.Expr) string {
 	switch e := e.(type) {
 	case *ast.Literal:
-		return fn.Literal(e.Value)
+		return literalText(shownValue(e.Value, asValue))
 	case *ast.Parameter:
 		v, _ := w.params.Get(e.Name)
-		return fn.Literal(v)
+		return literalText(shownValue(v, asValue))
 	case *ast.List:
 		var items []string
 		for _, item := range e.Items {
@@ -110,7 +90,7 @@ func (w *commandWriter) change(c *ast.UserChange) string {
 		w.write("SET HOME DATABASE", w.name(*c.Home))
 	}
 	for _, link := range c.Links {
-		w.write("SET AUTH", fn.Literal(graph.String(link.Provider)), "{SET ID", w.value(link.ID)+"}")
+		w.write("SET AUTH", literalText(graph.String(link.Provider)), "{SET ID", w.value(link.ID)+"}")
 	}
 	return strings.Join(w.words, " ")
 }

@@ -47,7 +47,7 @@ func (s *Statement) logEnd(took time.Duration, rows int64, err error) {
 
 func (s *Statement) log(line queryLine) {
 	t, r := s.tx, &s.tx.request
-	text, secret := redact.Statement(s.text)
+	text, secret := redact.Statement(s.text, s.params)
 	if r.QueryLog.ObfuscateLiterals {
 		text = redact.Literals(s.text)
 	}

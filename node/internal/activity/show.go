@@ -82,7 +82,7 @@ func (t *Transaction) view() view {
 		v.status = "Terminated"
 	}
 	if s := t.Statement(); s != nil {
-		text, secret := redact.Statement(s.text)
+		text, secret := redact.Statement(s.text, s.params)
 		took, _ := s.elapsed()
 		v.queryID, v.query, v.queryStart, v.queryStatus = s.ID(), text, TimeText(s.started), "running"
 		v.queryElapsed = duration(took)
@@ -162,7 +162,7 @@ func (tr *Tracker) Summaries(visible func(database, account string) bool) []Summ
 		sum.Locks = held[t.number]
 		idle := true
 		if s := t.Statement(); s != nil {
-			text, _ := redact.Statement(s.text)
+			text, _ := redact.Statement(s.text, s.params)
 			sum.Statement = truncate(text)
 			_, idle = s.elapsed()
 		}

@@ -24,9 +24,9 @@ type Statement struct {
 	took     atomic.Int64 // nanoseconds; 0 until it has ended
 	progress atomic.Pointer[func() string]
 
-	recording  sync.Mutex // guards the fields below
-	recorded   []string   // see Transaction.once
-	terminated []string   // ids of the transactions that it has ended
+	recording sync.Mutex // guards the fields below
+	recorded  []string   // see Transaction.once
+	effects   []string   // for its line in the security log
 }
 
 // Start begins the record of a statement of t.

@@ -6,13 +6,15 @@ import (
 	"net/url"
 
 	"graticule/node/internal/auth"
+	"graticule/node/internal/consoleapi"
 	"graticule/node/internal/failure"
 	"graticule/node/internal/securitylog"
+	"graticule/status"
 )
 
 // consoleRoutes serve the web console. Its API filters every answer by the user's privileges.
 func (n *Server) consoleRoutes() []httpRoute {
-	api, users := n.ConsoleAPI, n.users(anyUser)
+	api, users := auditedConsole{n.ConsoleAPI, n.Security}, n.users(anyUser)
 	return []httpRoute{
 		{"GET /console/assets/{file}", public, n.Console.ServeAsset},
 		{"GET /console/api/session", n.evenIfExpired, api.Handler(api.Session)},
@@ -34,6 +36,23 @@ func mayShowServers(g *auth.Grants, _ *http.Request) error { return g.DBMS("show
 func (n *Server) serveQuery(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Graticule-Server", url.PathEscape(n.Name()))
 	n.Query.ServeHTTP(w, r)
+}
+
+// auditedConsole is the console's API, with the refusals of its endpoints written to the security log.
+type auditedConsole struct {
+	*consoleapi.Service
+	log *securitylog.Log
+}
+
+// Handler serves an endpoint.
+func (c auditedConsole) Handler(endpoint consoleapi.Endpoint) http.HandlerFunc {
+	return c.Service.Handler(func(r *http.Request, g *auth.Grants) (any, error) {
+		answer, err := endpoint(r, g)
+		if e := status.As(err); e != nil && e.Code == status.Forbidden {
+			c.log.Record(refusalOf(r, e))
+		}
+		return answer, err
+	})
 }
 
 // terminate ends a transaction for the console, and records that as the command would be.

@@ -81,11 +81,15 @@ func actorOf(r *http.Request) securitylog.Actor {
 	return client.Actor(r.Context(), p.Name, p.Provider)
 }
 
-func (n *Server) refuse(w http.ResponseWriter, r *http.Request, e *status.Error) {
-	n.Security.Record(securitylog.Event{
+func refusalOf(r *http.Request, e *status.Error) securitylog.Event {
+	return securitylog.Event{
 		Actor: actorOf(r), Kind: securitylog.Refusal, Outcome: securitylog.Failure, Code: e.Code,
 		Message: r.Method + " " + r.URL.Path + ": " + e.Message, Database: r.PathValue("database"),
-	})
+	}
+}
+
+func (n *Server) refuse(w http.ResponseWriter, r *http.Request, e *status.Error) {
+	n.Security.Record(refusalOf(r, e))
 	code := http.StatusForbidden
 	if e.Code == auth.TokenExpired { // since the login, a moment ago
 		code = http.StatusUnauthorized

@@ -30,7 +30,16 @@ func Literals(text string) string {
 	return ""
 }
 
-var clientSecret = regexp.MustCompile(`(?i)((?:secret|password|assertion)\s*=)[^;]*`)
+var clientSecret = regexp.MustCompile(`(?i)((?:secret|password|assertion|api[-_]?key|access_token)\s*=)[^;]*`)
 
-// Setting returns the value of a setting of the form "key=value;key=value" without its secrets.
-func Setting(value string) string { return clientSecret.ReplaceAllString(value, "${1}*****") }
+// Setting returns the value of a setting, which may be a URL or have the form "key=value;key=value", without its secrets.
+func Setting(value string) string {
+	parts := []string{value}
+	if at := anyURL.FindStringIndex(value); at == nil || at[0] > 0 {
+		parts = strings.Split(value, ";")
+	}
+	for i, part := range parts {
+		parts[i] = URLs(part)
+	}
+	return clientSecret.ReplaceAllString(strings.Join(parts, ";"), "${1}*****")
+}

@@ -55,7 +55,7 @@ func (m *Manager) Procedures(more ...[]*exec.Procedure) exec.Procedures {
 	routing := exec.Declare("DBMS", "dbms.cluster.routing.getRoutingTable(context :: MAP, database = null :: STRING) :: (ttl :: INTEGER, servers :: LIST<MAP>)", "Returns the routing table of a database.", m.routingProcedure).OnSystem()
 	for _, list := range append(more, m.connectionProcedures(), m.lockProcedures(), []*exec.Procedure{routing, m.roleProcedure()}) {
 		for _, p := range list {
-			out[strings.ToLower(p.Name)] = p
+			out[strings.ToLower(p.Name)] = audited(p)
 		}
 	}
 	return out

@@ -42,7 +42,12 @@ func (t *Local) runBefore(store *graphstore.Tx) (*trigger.Event, error) {
 	defer scope.Memory.Close()
 	return t.db.Triggers.Before(t.Context, trigger.Attempt{
 		Database: t.Database, Store: store, Metadata: t.Activity.Metadata(), Memory: &scope.Memory,
-		Run: func(ctx context.Context, p *cypher.Prepared, params *graph.Map) error {
+		Run: func(ctx context.Context, p *cypher.Prepared, params *graph.Map) (err error) {
+			defer func() {
+				if err != nil { // the client's error will hide that it is a refusal
+					_ = t.Activity.InnerFailed(err)
+				}
+			}()
 			scope.Context = ctx
 			g := t.guarded(store)
 			cursor, err := scope.execute(Statement{Prepared: p, Params: params}, g, triggerHost{scope, g}, time.Now())
