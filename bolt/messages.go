@@ -15,6 +15,9 @@ import (
 func (c *conn) handle(parent context.Context, msg []byte) {
 	d := &c.decoder
 	*d = packstream.Decoder{B: msg, UTC: c.options.UTC, Vectors: c.options.Vectors, Room: c.server.cfg.Room}
+	if c.state <= stateAuthentication { // before a large list is made; checkLoginSize sees only what was
+		d.Room = func(int64) error { return loginTooLarge() }
+	}
 	tag, fields := d.StructHeader()
 	if d.Err != nil {
 		c.failure(unreadable(d.Err))

@@ -65,12 +65,25 @@ func (n *Server) Handler() http.Handler {
 	anyHost := SharedWith(n.Config.OriginAllowed(), mux)
 	ownHosts := OnlyHosts(n.Config.HostsAllowed(), anyHost)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if _, pattern := mux.Handler(r); probes[pattern] {
+		if headerFields(r) > headerFieldsMax {
+			w.Header().Set("Connection", "close")
+			http.Error(w, "The request has too many header fields.", http.StatusRequestHeaderFieldsTooLarge)
+		} else if _, pattern := mux.Handler(r); probes[pattern] {
 			anyHost.ServeHTTP(w, r)
 		} else {
 			ownHosts.ServeHTTP(w, r)
 		}
 	})
+}
+
+// headerFieldsMax bounds what a request holds while its login waits: a field takes far more memory than its text.
+const headerFieldsMax = 200
+
+func headerFields(r *http.Request) (count int) {
+	for _, values := range r.Header {
+		count += len(values)
+	}
+	return count
 }
 
 // public admits everybody, also while the server starts.

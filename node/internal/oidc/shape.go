@@ -15,6 +15,7 @@ const (
 	depthMax        = 32
 	headerValuesMax = 100
 	claimsMax       = 1000
+	audienceMax     = 8 << 10 // bytes of the claim aud, which is decoded at once
 )
 
 // checkShape refuses a token that would take much more memory than its text.

@@ -59,7 +59,7 @@ func Parse(text string) (*Token, error) {
 		return nil, fmt.Errorf("%w: not a signed JSON Web Token", ErrInvalid)
 	}
 	t, payload := &Token{text: text, signed: signed}, signed.UnsafePayloadWithoutVerification()
-	if json.Unmarshal(payload, &t.claims) != nil || t.claims.registered(&t.registered) != nil {
+	if json.Unmarshal(payload, &t.claims) != nil || len(t.claims["aud"]) > audienceMax || t.claims.registered(&t.registered) != nil {
 		return nil, fmt.Errorf("%w: malformed claims", ErrInvalid)
 	}
 	return t, nil
