@@ -21,6 +21,7 @@ const binary = "bin/graticule"
 
 func main() {
 	keycloak := flag.String("keycloak", "", "folder of an unpacked Keycloak; also starts OpenLDAP")
+	onlyLDAP := flag.Bool("ldap", false, "run only the cases that need OpenLDAP and nothing else")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
@@ -33,7 +34,12 @@ func main() {
 		}
 	}()
 	fmt.Println("logs are in", r.dir, "until the test has passed")
-	r.test(*keycloak)
+	if *onlyLDAP || *keycloak != "" {
+		r.directoryCases()
+	}
+	if !*onlyLDAP {
+		r.test(*keycloak)
+	}
 	check(os.RemoveAll(r.dir))
 }
 

@@ -242,3 +242,21 @@ func (e Entry) matches(filter *ber.Packet) bool {
 	}
 	return false
 }
+
+// Administer changes an entry of a real directory, bound as dn: it replaces an attribute, or deletes the entry if that is "".
+func Administer(address, dn, password, entry, attribute, value string) error {
+	c, err := ldap.DialURL("ldap://" + address)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = c.Close() }()
+	if err := c.Bind(dn, password); err != nil {
+		return err
+	}
+	if attribute == "" {
+		return c.Del(ldap.NewDelRequest(entry, nil))
+	}
+	change := ldap.NewModifyRequest(entry, nil)
+	change.Replace(attribute, []string{value})
+	return c.Modify(change)
+}
