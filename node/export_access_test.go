@@ -2,6 +2,7 @@ package node
 
 import (
 	"maps"
+	"reflect"
 	"slices"
 )
 
@@ -14,4 +15,15 @@ func (n *Node) HTTPRoutes() (patterns []string) {
 		patterns = append(patterns, route.Pattern)
 	}
 	return patterns
+}
+
+// ProcedureNames lists the registered procedures for the access tests, also those that SHOW PROCEDURES hides, with the
+// number of arguments that each requires.
+func (n *Node) ProcedureNames() map[string]int {
+	all := map[string]int{}
+	for i := reflect.ValueOf(n.sessions.Engine).Elem().FieldByName("lib").FieldByName("Procedures").MapRange(); i.Next(); {
+		p := i.Value().Elem()
+		all[p.FieldByName("Name").String()] = p.FieldByName("Inputs").Len() - int(p.FieldByName("Optional").Int())
+	}
+	return all
 }

@@ -436,6 +436,7 @@ func BenchmarkLogin(b *testing.B) {
 	}{
 		{"none", open.members[0], neo4j.NoAuth()},
 		{"password", s.members[0], neo4j.BasicAuth("neo4j", testPassword, "")},
+		{"directory", s.members[0], neo4j.BasicAuth("grace", gracePassword, "")},
 		{"token", s.members[0], neo4j.BearerAuth(s.token("ada", "reader", "editor"))},
 	} {
 		b.Run(c.name, func(b *testing.B) {
