@@ -3,6 +3,7 @@
 The faults follow the count of finished transfers, so a slow machine meets as many as a fast one.
 """
 import collections
+import contextlib
 import functools
 import importlib
 import os
@@ -84,7 +85,7 @@ class Run:
         # It has one address to begin with, so that server must be up.
         server = next(s for s in self.cluster.servers if s.name == "ap-3")
         environment = os.environ | {"NEO4J_URI": f"neo4j://{server.address()}"}
-        self.relay = subprocess.Popen([sys.executable, EXAMPLE / "relay.py"], env=environment)
+        self.relay = subprocess.Popen([sys.executable, EXAMPLE / "relay.py"], env=environment, start_new_session=True)
 
     def kill_relays(self) -> None:
         for i in range(1, 15):
@@ -144,7 +145,8 @@ class Run:
             example.PATIENCE = 0  # or the threads would retry for minutes
             pool.shutdown(wait=False)
             if self.relay:
-                self.relay.kill()
+                with contextlib.suppress(ProcessLookupError):
+                    os.killpg(self.relay.pid, signal.SIGKILL)  # with its graticule cdc, which would retry for ever
         print(f"{len(self.outcomes)} transfers in {time.monotonic() - began:.0f} s, {sum(self.outcomes.values())} of",
               f"them acknowledged and booked once; the total is unchanged; {dict(self.counts)}")
 
