@@ -2,6 +2,7 @@ package transport
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"net"
 	"sync/atomic"
@@ -55,19 +56,21 @@ func (e *Endpoint) complain(msg string, peer net.Addr, err error) {
 
 // welcome finds out who made a connection and serves it.
 func (e *Endpoint) welcome(conn *quic.Conn) {
-	server, err := e.introduce(e.ctx, conn)
+	l, err := e.identify(e.ctx, conn, true)
 	if err != nil {
 		_ = conn.CloseWithError(codePreface, "no preface")
+		if !closedByPeer(err, codeNone) { // else the dialer has reached another address of the name first
+			e.complain("refused a connection", conn.RemoteAddr(), err)
+		}
+		return
+	}
+	addr := conn.RemoteAddr().String()
+	if err := e.admit(e.ctx, l, addr); err != nil {
 		e.complain("refused a connection", conn.RemoteAddr(), err)
 		return
 	}
-	l := &link{conn: conn, server: server, accepted: true,
-		dedicated: isDedicated(conn.ConnectionState().TLS.NegotiatedProtocol)}
-	addr := conn.RemoteAddr().String()
-	if !e.pool.add(l, addr, e.cfg.Limits.ConnsPerPeer) {
-		_ = conn.CloseWithError(codeTooMany, "too many connections")
-		e.complain("refused a connection", conn.RemoteAddr(), errors.New("too many connections of one server"))
-		return
+	if l.process != (process{}) && e.sendHello(conn) != nil {
+		_ = conn.CloseWithError(codePreface, "no hello")
 	}
 	e.serve(l, addr)
 }
@@ -97,6 +100,7 @@ func (e *Endpoint) serve(l *link, addr string) {
 	_ = l.conn.CloseWithError(codeNone, "closing")
 	last := e.pool.remove(l, addr)
 	cause := context.Cause(l.conn.Context())
+	e.noteRefusal(l.conn, cause)
 	if e.ctx.Err() != nil || !last {
 		return
 	}
@@ -114,6 +118,14 @@ func (e *Endpoint) serve(l *link, addr string) {
 func (e *Endpoint) handle(s *stream) {
 	_ = s.SetReadDeadline(time.Now().Add(e.cfg.Limits.HeadTimeout))
 	kind, header, err := readHead(s.Stream)
+	var flags Kind
+	if plain := kind &^ (compressedKind | stripedKind); compressible(plain) {
+		kind, flags = plain, kind&^plain
+	}
+	var token uint64
+	if err == nil && flags&stripedKind != 0 {
+		err = binary.Read(s.Stream, binary.BigEndian, &token)
+	}
 	if err != nil {
 		s.refuse(codeHead)
 		if e.ctx.Err() == nil && s.link.alive() && !givenUp(err) {
@@ -122,8 +134,14 @@ func (e *Endpoint) handle(s *stream) {
 		return
 	}
 	_ = s.SetReadDeadline(time.Time{})
-	if plain := kind &^ compressedKind; plain != kind && compressible(plain) {
-		kind, s.records = plain, &records{stream: s.Stream, codec: &e.codec}
+	e.layer(s, flags, token)
+	switch kind {
+	case echoKind:
+		_ = s.Close()
+		return
+	case chunkKind:
+		e.receiveChunk(header, s)
+		return
 	}
 	h, ok := e.handlers.Load(kind)
 	if !ok {
@@ -150,6 +168,9 @@ func givenUp(err error) bool {
 func (e *Endpoint) linger(s *stream) {
 	conn := s.link.conn
 	ok := e.spawn(func() {
+		if s.stripes != nil {
+			s.stripes.unread.Wait()
+		}
 		t := time.NewTimer(e.cfg.Limits.Linger)
 		defer t.Stop()
 		select {

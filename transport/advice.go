@@ -30,6 +30,8 @@ func advice(err error) string {
 		return "renew the certificate of the server at that address, or set the clocks right"
 	}
 	switch {
+	case errors.Is(err, ErrDuplicate):
+		return "stop the process that runs on a copy of the data folder"
 	case errors.Is(err, ErrWrongServer):
 		return "look at server.cluster.advertised_address of the servers: two of them claim one address, or one has a new data folder"
 	case errors.Is(err, ErrUntrusted):

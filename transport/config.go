@@ -18,8 +18,10 @@ type Config struct {
 	Realm    string   // endpoints connect only to those with the same one; it keeps a clone from its original
 	Latency  *Latency // round trips added on purpose; nil adds none and costs nothing
 	Limits   Limits
-	Host     *host.Host   // opens the socket and resolves names; nil is the operating system
-	Logger   *slog.Logger // default: discard
+	// Exclusive refuses a second process of a server while the connected one answers.
+	Exclusive bool
+	Host      *host.Host   // opens the socket and resolves names; nil is the operating system
+	Logger    *slog.Logger // default: discard
 }
 
 // Limits bound what peers may ask of an endpoint and how long it waits for
@@ -36,6 +38,7 @@ type Limits struct {
 	PacketIdle     time.Duration // an address no packet goes to is forgotten; default 1 min
 	NewConnsPerSec int           // connection attempts a second before peers must prove their address; default 256
 	StreamWindow   int           // bytes that a stream may receive ahead of its reader; default and at most 32 MiB
+	BulkConns      int           // most connections to one server that large transfers are spread over; default 32
 }
 
 const (
@@ -54,6 +57,7 @@ func (l Limits) withDefaults() Limits {
 	def(&l.PacketQueue, 64)
 	def(&l.PacketIdle, time.Minute)
 	def(&l.NewConnsPerSec, 256)
+	def(&l.BulkConns, 32)
 	def(&l.StreamWindow, streamWindowMax)
 	l.StreamWindow = min(max(l.StreamWindow, streamWindowMin), streamWindowMax)
 	return l

@@ -3,8 +3,10 @@ package transport
 import (
 	"context"
 	"crypto/tls"
+	"encoding/binary"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"net"
 	"slices"
 	"sync"
@@ -52,13 +54,20 @@ func (e *Endpoint) DialDedicated(ctx context.Context, addr, want string, kind Ki
 
 // open opens a stream and writes its head.
 func (e *Endpoint) open(ctx context.Context, l *link, kind Kind, header []byte, onClose func(*stream)) (Conn, error) {
-	compress := e.compresses(l.server, kind)
-	if compress {
-		kind |= compressedKind
+	var flags Kind
+	if e.compresses(l.server, kind) {
+		flags |= compressedKind
 	}
-	head, err := appendHead(make([]byte, 0, 3+len(header)), kind, header)
+	if e.stripesTo(l, kind) {
+		flags |= stripedKind
+	}
+	head, err := appendHead(make([]byte, 0, 3+len(header)+8), kind|flags, header)
 	if err != nil {
 		return nil, err
+	}
+	token := rand.Uint64()
+	if flags&stripedKind != 0 {
+		head = binary.BigEndian.AppendUint64(head, token)
 	}
 	q, err := l.conn.OpenStreamSync(ctx)
 	if err != nil {
@@ -75,9 +84,7 @@ func (e *Endpoint) open(ctx context.Context, l *link, kind Kind, header []byte, 
 		s.Reset()
 		return nil, err
 	}
-	if compress {
-		s.records = &records{stream: q, codec: &e.codec}
-	}
+	e.layer(s, flags, token)
 	return s, q.SetWriteDeadline(time.Time{})
 }
 
@@ -190,30 +197,46 @@ func (e *Endpoint) addresses(ctx context.Context, addr string) ([]*net.UDPAddr, 
 	return all, nil
 }
 
-// dial makes a connection, checks who answers, and serves what comes on it.
+// dial makes a connection to a server. A dedicated one goes first to where the server is known to be, since the address
+// that the caller has may be out of date.
 func (e *Endpoint) dial(ctx context.Context, addr, want string, dedicated bool) (*link, error) {
+	if l := e.pool.find("", want); l != nil && dedicated {
+		known, cancel := context.WithTimeout(ctx, silenceMax+4*l.conn.ConnectionStats().SmoothedRTT)
+		defer cancel()
+		if at, ok := l.conn.RemoteAddr().(*net.UDPAddr); ok && at.String() != addr {
+			if l, err := e.dialAny(known, at.String(), []*net.UDPAddr{at}, want, protoDedicated); err == nil {
+				return l, nil
+			}
+		}
+	}
 	all, err := e.addresses(ctx, addr)
 	if err != nil {
 		return nil, fmt.Errorf("%w: resolve %s: %w", ErrPeerDown, addr, err)
 	}
-	proto := protoShared
 	if dedicated {
-		proto = protoDedicated
+		return e.dialAny(ctx, addr, all, want, protoDedicated)
 	}
-	conn, err := e.reach(ctx, all, e.inRealm(e.identity.Load().dialerConfig(want, proto)))
+	return e.dialAny(ctx, addr, all, want, protoSharedHello, protoShared)
+}
+
+// dialAny connects to one of the addresses that addr stands for, checks who answers, and serves what comes from it.
+func (e *Endpoint) dialAny(ctx context.Context, addr string, all []*net.UDPAddr, want string, protos ...string) (*link, error) {
+	conn, err := e.reach(ctx, all, e.inRealm(e.identity.Load().dialerConfig(want, protos...)))
 	if err != nil {
 		return nil, e.dialError(ctx, addr, err)
 	}
-	server, err := e.introduce(ctx, conn)
-	if err == nil && want != "" && server != want {
-		err = fmt.Errorf("%w: %s instead of %s", ErrWrongServer, server, want)
+	l, err := e.identify(ctx, conn, false)
+	if err == nil && want != "" && l.server != want {
+		err = fmt.Errorf("%w: %s instead of %s", ErrWrongServer, l.server, want)
 	}
 	if err != nil {
 		_ = conn.CloseWithError(codeWrong, "not whom I wanted")
+		e.noteRefusal(conn, err)
 		return nil, e.dialError(ctx, addr, err)
 	}
-	l := &link{conn: conn, server: server, dedicated: dedicated}
-	e.pool.add(l, addr, e.cfg.Limits.ConnsPerPeer)
+	if err := e.admit(ctx, l, addr); err != nil {
+		return nil, e.dialError(ctx, addr, err)
+	}
 	if !e.spawn(func() { e.serve(l, addr) }) {
 		e.pool.remove(l, addr)
 		_ = conn.CloseWithError(codeNone, "closing")
@@ -226,6 +249,8 @@ func (e *Endpoint) dialError(ctx context.Context, addr string, err error) error 
 	switch {
 	case e.ctx.Err() != nil:
 		return ErrClosed
+	case errors.Is(err, ErrDuplicate):
+		return fmt.Errorf("dial %s: %w", addr, err)
 	case errors.Is(err, ErrWrongServer), errors.Is(err, ErrUntrusted):
 		e.complain("did not trust a server", address(addr), err)
 		return fmt.Errorf("dial %s: %w", addr, err)

@@ -14,13 +14,21 @@
 // live. SendPacket sends small unreliable packets as QUIC datagrams, falling
 // back to a short stream when one does not fit.
 //
-// Goroutines: an Endpoint owns one that accepts connections; per connection one
+// A server has an id, each of its starts a random process id (hello.go), and neither
+// depends on an address. One process of a server is connected at a time (admit.go).
+// Probe reaches exactly the address that it names, and Explain says why it could not.
+// On long links a stream spreads large transfers over several connections (stripes.go,
+// bulk.go, inbox.go).
+//
+// Goroutines: an Endpoint owns one that accepts connections and one that answers pings;
+// one per chunk on its way and per set of bulk connections; per connection one
 // that accepts streams and, on shared ones, one that receives datagrams; one
 // per stream being handled; one per address packets go to, ending when idle;
 // one per connection being dialled. Close ends them all and waits, so a Handler
 // must return when its context ends.
 //
-// Lock order: mailboxes.mu before Endpoint.mu; pool.mu stands alone. Nothing
+// Lock order: mailboxes.mu, or bulkSets.mu and then bulk.mu, before Endpoint.mu;
+// inboxes.mu before inbox.mu; pool.mu stands alone. Nothing
 // that waits runs under any of them.
 //
 // Network is what the rest of the server sees; package transporttest has an

@@ -2,6 +2,7 @@ package transport
 
 import (
 	"context"
+	"crypto/rand"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -18,6 +19,7 @@ import (
 // makes connections. It implements Network.
 type Endpoint struct {
 	cfg       Config
+	process   process
 	transport *quic.Transport
 	listener  *quic.Listener
 	socket    net.PacketConn
@@ -35,6 +37,11 @@ type Endpoint struct {
 	compress atomic.Pointer[func(server string) bool]
 	codec    recordCodec
 	meter    meter
+	refused  atomic.Pointer[func(addr string)]
+	pings    pings
+	stripe   atomic.Pointer[func(server string) bool]
+	bulk     bulkSets
+	inboxes  inboxes
 
 	ctx    context.Context
 	cancel context.CancelCauseFunc
@@ -69,6 +76,7 @@ func Listen(cfg Config) (*Endpoint, error) {
 			return nil, errors.Join(err, udp.Close())
 		}
 	}
+	_, _ = rand.Read(e.process[:]) // never fails
 	e.ctx, e.cancel = context.WithCancelCause(context.Background())
 	reset := quic.StatelessResetKey(cfg.Identity.reset)
 	e.transport = &quic.Transport{
@@ -85,6 +93,7 @@ func Listen(cfg Config) (*Endpoint, error) {
 		return nil, errors.Join(fmt.Errorf("listen for QUIC: %w", err), e.socket.Close())
 	}
 	e.spawn(e.acceptAll)
+	e.spawn(e.servePings)
 	return e, nil
 }
 

@@ -29,6 +29,12 @@ var (
 	ErrHead = errors.New("transport: malformed stream head")
 	// ErrTooLarge means that a packet or header exceeds its limit.
 	ErrTooLarge = errors.New("transport: message is over the limit")
+	// ErrDuplicate means that two processes are proven to run under one server id.
+	ErrDuplicate = errors.New("transport: two processes run under one server id")
+	// ErrSameID is the ErrDuplicate of a peer that has this server's id.
+	ErrSameID = fmt.Errorf("%w: this one and the peer", ErrDuplicate)
+	// ErrRefused is the ErrDuplicate of a peer that is connected to another process with this server's id.
+	ErrRefused = fmt.Errorf("%w, this one's, and the peer keeps the other", ErrDuplicate)
 )
 
 // Error codes on the wire, for streams and connections alike.
@@ -41,7 +47,15 @@ const (
 	codeWrong     = 5
 	codePreface   = 6
 	codeForbidden = 7
+	codeDuplicate = 8
+	codeTwin      = 9
 )
+
+// closedByPeer reports whether err is the end of a connection that the other side closed with code.
+func closedByPeer(err error, code quic.ApplicationErrorCode) bool {
+	a, ok := errors.AsType[*quic.ApplicationError](err)
+	return ok && a.Remote && a.ErrorCode == code
+}
 
 // named turns quic-go's errors into this package's, keeping the cause in the text.
 func named(err error) error {
@@ -58,6 +72,12 @@ func named(err error) error {
 			return fmt.Errorf("%w, says the peer", ErrHead)
 		}
 		return ErrReset
+	}
+	if closedByPeer(err, codeDuplicate) {
+		return fmt.Errorf("%w: %w: %w", ErrPeerDown, ErrRefused, err)
+	}
+	if closedByPeer(err, codeTwin) {
+		return ErrSameID
 	}
 	if refusedByPeer(err) {
 		return fmt.Errorf("%w, says the peer: %w", ErrUntrusted, err)

@@ -100,7 +100,7 @@ func keyName(seed []byte) (string, error) {
 // listenerConfig selects the key for an incoming connection.
 func (id Identity) listenerConfig(hello *tls.ClientHelloInfo) (*tls.Config, error) {
 	if id.keys == nil {
-		return id.config("", protoShared, protoDedicated), nil
+		return id.config("", protoSharedHello, protoProbe, protoShared, protoDedicated), nil
 	}
 	for _, k := range id.keys {
 		for name := range strings.SplitSeq(hello.ServerName, ".") {
@@ -122,8 +122,8 @@ func (id Identity) listenerConfig(hello *tls.ClientHelloInfo) (*tls.Config, erro
 // dialerConfig accepts any key of the ring and answers with the same one: in TLS 1.3 the client verifies the server
 // before it sends its own certificate. If the addresses of one name answer at once with different keys, the dial may
 // fail like any other.
-func (id Identity) dialerConfig(want, proto string) *tls.Config {
-	c := id.config(want, proto)
+func (id Identity) dialerConfig(want string, protos ...string) *tls.Config {
+	c := id.config(want, protos...)
 	c.ServerName = id.keyNames
 	if id.keys == nil {
 		return c
@@ -133,7 +133,7 @@ func (id Identity) dialerConfig(want, proto string) *tls.Config {
 	c.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return chosen.Load(), nil }
 	c.VerifyConnection = func(cs tls.ConnectionState) (err error) {
 		for _, k := range id.keys {
-			err = k.identity.config(want, proto).VerifyConnection(cs)
+			err = k.identity.config(want, protos...).VerifyConnection(cs)
 			if err == nil && k.Trust != nil && !k.Trust() {
 				err = errNoCommonKey
 			}

@@ -22,6 +22,10 @@ const (
 	Commit     Kind = 7 // a transaction to validate and commit at the leader
 	Query      Kind = 8 // a whole request, run on another server
 	Admin      Kind = 9 // administration between servers: status, copies, leases
+
+	// The endpoint serves these itself.
+	echoKind  Kind = 10 // an empty stream, which the peer ends
+	chunkKind Kind = 11 // a part of a striped stream
 )
 
 // String gives the kind's name, for logs.

@@ -30,7 +30,7 @@ func (e *Endpoint) leaveOutlived(l *link) {
 	for i, o := range older {
 		if o.alive() && o.conn.ConnectionStats().PacketsReceived == heard[i] {
 			e.log.Debug("gave up a connection that a newer one has outlived", "server", o.server, "addr", o.conn.RemoteAddr().String())
-			_ = o.conn.CloseWithError(codeNone, "outlived")
+			e.retire(o, l)
 		}
 	}
 }

@@ -14,12 +14,12 @@ import (
 // mailboxes hold the packets on their way to each address.
 type mailboxes struct {
 	mu     sync.Mutex
-	byAddr map[string]*mailbox
+	byAddr map[target]*mailbox
 }
 
 // mailbox is a queue to one address, emptied by a goroutine that ends when idle.
 type mailbox struct {
-	addr  string
+	to    target
 	queue chan []byte
 }
 
@@ -27,26 +27,30 @@ type mailbox struct {
 const maxMailboxes = 4096
 
 // SendPacket implements Network. A packet that finds the queue full is dropped.
-func (e *Endpoint) SendPacket(addr string, b []byte) error {
+func (e *Endpoint) SendPacket(addr string, b []byte) error { return e.SendPacketTo(addr, "", b) }
+
+// SendPacketTo is SendPacket to a server, wherever it is connected from. addr and want are as for Dial.
+func (e *Endpoint) SendPacketTo(addr, want string, b []byte) error {
 	if len(b) > MaxPacket {
 		return fmt.Errorf("%w: packet of %d bytes", ErrTooLarge, len(b))
 	}
 	m := &e.mail
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	box := m.byAddr[addr]
+	to := target{addr, want}
+	box := m.byAddr[to]
 	if box == nil {
 		if len(m.byAddr) >= maxMailboxes {
 			return nil
 		}
-		box = &mailbox{addr: addr, queue: make(chan []byte, e.cfg.Limits.PacketQueue)}
+		box = &mailbox{to: to, queue: make(chan []byte, e.cfg.Limits.PacketQueue)}
 		if !e.spawn(func() { e.deliver(box) }) {
 			return ErrClosed
 		}
 		if m.byAddr == nil {
-			m.byAddr = map[string]*mailbox{}
+			m.byAddr = map[target]*mailbox{}
 		}
-		m.byAddr[addr] = box
+		m.byAddr[to] = box
 	}
 	select {
 	case box.queue <- append([]byte(nil), b...):
@@ -62,7 +66,7 @@ func (e *Endpoint) deliver(box *mailbox) {
 	for {
 		select {
 		case b := <-box.queue:
-			if e.transmit(box.addr, b) != nil {
+			if e.transmit(box.to, b) != nil {
 				empty(box.queue) // waited as long as the dialling: too old to be of use
 			}
 			idle.Reset(e.cfg.Limits.PacketIdle)
@@ -72,7 +76,7 @@ func (e *Endpoint) deliver(box *mailbox) {
 			e.mail.mu.Lock()
 			done := len(box.queue) == 0
 			if done {
-				delete(e.mail.byAddr, box.addr)
+				delete(e.mail.byAddr, box.to)
 			}
 			e.mail.mu.Unlock()
 			if done {
@@ -93,10 +97,10 @@ func empty(queue chan []byte) {
 }
 
 // transmit sends one packet. An error means that there is no connection.
-func (e *Endpoint) transmit(addr string, b []byte) error {
+func (e *Endpoint) transmit(to target, b []byte) error {
 	ctx, cancel := context.WithTimeout(e.ctx, e.cfg.Limits.DialTimeout)
 	defer cancel()
-	l, err := e.connect(ctx, addr, "")
+	l, err := e.connect(ctx, to.addr, to.want)
 	if err != nil {
 		return err
 	}

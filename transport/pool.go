@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"context"
 	"slices"
 	"sync"
 
@@ -11,15 +12,21 @@ import (
 type link struct {
 	conn      *quic.Conn
 	server    string // the peer's id
-	dedicated bool   // carries one stream alone
-	accepted  bool   // made by the peer
+	process   process
+	dedicated bool // carries one stream alone
+	accepted  bool // made by the peer
 }
 
 func (l *link) alive() bool { return l.conn.Context().Err() == nil }
 
+func (l *link) cause() error { return context.Cause(l.conn.Context()) }
+
+func (l *link) remote() string { return l.conn.RemoteAddr().String() }
+
 // pool knows the live connections by server and by address.
 type pool struct {
 	mu       sync.Mutex
+	all      map[*link]struct{}
 	byServer map[string][]*link // shared ones, the newest last
 	byAddr   map[string][]*link // the same, by the address dialled or seen
 	accepted map[string]int     // all connections made by a peer
@@ -30,7 +37,7 @@ type target struct{ addr, want string }
 
 func newPool() *pool {
 	return &pool{
-		byServer: map[string][]*link{}, byAddr: map[string][]*link{},
+		all: map[*link]struct{}{}, byServer: map[string][]*link{}, byAddr: map[string][]*link{},
 		accepted: map[string]int{}, dialling: map[target]*attempt{},
 	}
 }
@@ -72,16 +79,38 @@ func (p *pool) olderThan(l *link) []*link {
 	return nil // it has ended already
 }
 
-// add registers a connection; it gives false if the peer has made max already.
-func (p *pool) add(l *link, addr string, max int) bool {
+// where returns the live connections that match.
+func (p *pool) where(match func(*link) bool) (links []*link) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	for l := range p.all {
+		if l.alive() && match(l) {
+			links = append(links, l)
+		}
+	}
+	return links
+}
+
+// add registers a connection, unless the peer has made max already, or it is to be exclusive and has rivals:
+// shared connections to another process of the same server.
+func (p *pool) add(l *link, addr string, max int, exclusive bool) (rivals []*link, ok bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, o := range p.byServer[l.server] {
+		if exclusive && o.alive() && o.process != l.process && (l.process != process{} || !l.dedicated) {
+			rivals = append(rivals, o)
+		}
+	}
+	if len(rivals) > 0 {
+		return rivals, false
+	}
 	if l.accepted {
 		if p.accepted[l.server] >= max {
-			return false
+			return nil, false
 		}
 		p.accepted[l.server]++
 	}
+	p.all[l] = struct{}{}
 	if !l.dedicated {
 		p.byServer[l.server] = append(p.byServer[l.server], l)
 		p.byAddr[addr] = append(p.byAddr[addr], l)
@@ -91,13 +120,14 @@ func (p *pool) add(l *link, addr string, max int) bool {
 			}
 		}
 	}
-	return true
+	return nil, true
 }
 
 // remove forgets a connection and tells whether it was the last shared one to its server.
 func (p *pool) remove(l *link, addr string) (last bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	delete(p.all, l)
 	if l.accepted {
 		if p.accepted[l.server]--; p.accepted[l.server] == 0 {
 			delete(p.accepted, l.server)

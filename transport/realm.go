@@ -35,5 +35,8 @@ func (e *Endpoint) inRealm(c *tls.Config) *tls.Config {
 	return c
 }
 
-// isDedicated reports whether a negotiated protocol is that of a dedicated connection, in any realm.
-func isDedicated(proto string) bool { return strings.HasPrefix(proto, protoDedicated) }
+// baseProtocol returns a negotiated protocol without its realm.
+func baseProtocol(proto string) string {
+	base, _, _ := strings.Cut(proto, "+")
+	return base
+}

@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"errors"
 	"io"
 	"net"
 	"sync"
@@ -17,6 +18,7 @@ type stream struct {
 	inbound bool          // opened by the peer: its credit is given back at Close
 	onClose func(*stream) // what a dedicated connection does after its only stream; may be nil
 	records *records      // nil unless the stream is compressed
+	stripes *stripes      // nil unless the stream is striped; it lies below records
 
 	writing   sync.Mutex // quic-go forbids Close while a Write runs
 	closed    atomic.Bool
@@ -37,6 +39,9 @@ func (s *stream) Read(b []byte) (int, error) {
 // Write implements net.Conn.
 func (s *stream) Write(b []byte) (int, error) {
 	s.writing.Lock()
+	if s.stripes != nil {
+		s.stripes.writeSize = len(b)
+	}
 	n, err := s.payload().Write(b)
 	s.writing.Unlock()
 	if err != nil {
@@ -49,7 +54,20 @@ func (s *stream) payload() io.ReadWriter {
 	if s.records != nil {
 		return s.records
 	}
+	if s.stripes != nil {
+		return s.stripes
+	}
 	return s.Stream
+}
+
+// layer sets up what the flags of a stream's kind say.
+func (e *Endpoint) layer(s *stream, flags Kind, token uint64) {
+	if flags&stripedKind != 0 {
+		s.stripes = e.newStripes(s.link, s.Stream, token)
+	}
+	if flags&compressedKind != 0 {
+		s.records = &records{stream: s.payload(), codec: &e.codec}
+	}
 }
 
 func (s *stream) named(err error) error {
@@ -65,7 +83,11 @@ func (s *stream) Close() error {
 	s.closeOnce.Do(func() {
 		s.closed.Store(true)
 		s.Stream.CancelRead(codeNone)
-		if s.writing.TryLock() {
+		idle := s.writing.TryLock()
+		if s.stripes != nil {
+			s.stripes.close()
+		}
+		if idle {
 			_ = s.Stream.Close() // fails only after Reset, which ended the sending side already
 		} else {
 			s.Stream.CancelWrite(codeAborted)
@@ -90,7 +112,12 @@ func (s *stream) CloseWrite() error {
 }
 
 // CancelRead implements Conn.
-func (s *stream) CancelRead() { s.Stream.CancelRead(codeNone) }
+func (s *stream) CancelRead() {
+	s.Stream.CancelRead(codeNone)
+	if s.stripes != nil {
+		s.stripes.e.inboxes.drop(s.stripes.inbox)
+	}
+}
 
 // Reset implements Conn.
 func (s *stream) Reset() { s.refuse(codeAborted) }
@@ -122,4 +149,22 @@ func (s *stream) LocalAddr() net.Addr { return s.link.conn.LocalAddr() }
 func (s *stream) RemoteAddr() net.Addr { return s.link.conn.RemoteAddr() }
 
 // SetDeadline implements net.Conn.
-func (s *stream) SetDeadline(t time.Time) error { return s.Stream.SetDeadline(t) }
+func (s *stream) SetDeadline(t time.Time) error {
+	return errors.Join(s.SetReadDeadline(t), s.SetWriteDeadline(t))
+}
+
+// SetReadDeadline implements net.Conn.
+func (s *stream) SetReadDeadline(t time.Time) error {
+	if s.stripes != nil {
+		s.stripes.readBy.set(t)
+	}
+	return s.Stream.SetReadDeadline(t)
+}
+
+// SetWriteDeadline implements net.Conn.
+func (s *stream) SetWriteDeadline(t time.Time) error {
+	if s.stripes != nil {
+		s.stripes.writeBy.set(t)
+	}
+	return s.Stream.SetWriteDeadline(t)
+}

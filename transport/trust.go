@@ -12,6 +12,10 @@ import (
 const (
 	protoShared    = "graticule/1"
 	protoDedicated = "graticule-dedicated/1"
+
+	// On these both sides begin with a hello (hello.go). A dialer offers one of the above as well, for older releases.
+	protoSharedHello = "graticule/2"
+	protoProbe       = "graticule-probe/1"
 )
 
 // serverOf gives the id a derived certificate proves, "" if it is not one.

@@ -112,6 +112,18 @@ func (h *Host) DialDedicated(ctx context.Context, addr, want string, kind transp
 	return h.Dial(ctx, addr, want, kind, header)
 }
 
+// Probe is transport.Endpoint.Probe. Each Host is a process.
+func (h *Host) Probe(ctx context.Context, addr, want string) (transport.Peer, error) {
+	peer, err := h.reach(ctx, addr, want)
+	if err != nil {
+		return transport.Peer{}, err
+	}
+	if peer != h && peer.server == h.server {
+		return transport.Peer{}, transport.ErrSameID
+	}
+	return transport.Peer{Server: peer.server, Process: fmt.Sprintf("%p", peer), Self: peer == h}, nil
+}
+
 // reach waits for the round trip of a dial and finds who is at addr.
 func (h *Host) reach(ctx context.Context, addr, want string) (*Host, error) {
 	if h.ctx.Err() != nil {

@@ -1,0 +1,132 @@
+package transport
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/quic-go/quic-go"
+)
+
+// An exclusive endpoint talks to one process of each server at a time. A connection from another process waits while the
+// connected one is asked for an answer. An answer proves that two run, and the newcomer is refused before it can take
+// part in any Raft group. Without an answer the newcomer is a restart, and takes over.
+
+// challengeRounds bounds the wait for a process whose packets arrive but whose answer does not.
+const challengeRounds = 3
+
+var errTooMany = errors.New("too many connections of one server")
+
+// OnRefused sets who hears that the server at addr refuses this process for another one with its id. It must not block.
+func (e *Endpoint) OnRefused(h func(addr string)) { e.refused.Store(&h) }
+
+// noteRefusal passes on the error of a connection if it is such a refusal.
+func (e *Endpoint) noteRefusal(conn *quic.Conn, err error) {
+	if h := e.refused.Load(); h != nil && closedByPeer(err, codeDuplicate) {
+		(*h)(conn.RemoteAddr().String())
+	}
+}
+
+// admit adds a new connection to the pool, or closes it and says why.
+func (e *Endpoint) admit(ctx context.Context, l *link, addr string) error {
+	// A dedicated connection does not tell its process, and may come from this one.
+	if l.server == e.cfg.Server && l.process != e.process && (l.process != process{} || !l.dedicated) {
+		_ = l.conn.CloseWithError(codeTwin, "same server id")
+		return ErrSameID
+	}
+	for {
+		rivals, ok := e.pool.add(l, addr, e.cfg.Limits.ConnsPerPeer, e.cfg.Exclusive)
+		if ok {
+			break
+		}
+		if len(rivals) == 0 {
+			_ = l.conn.CloseWithError(codeTooMany, "too many connections")
+			return errTooMany
+		}
+		rival := rivals[len(rivals)-1]
+		if rival.remote() != l.remote() && e.answers(ctx, rival) { // two processes do not share an address
+			_ = l.conn.CloseWithError(codeDuplicate, "connected from "+rival.remote())
+			return fmt.Errorf("%w: %s runs at %s and at %s", ErrDuplicate, l.server, rival.remote(), l.remote())
+		}
+		if ctx.Err() != nil {
+			_ = l.conn.CloseWithError(codeNone, "closing")
+			return context.Cause(ctx)
+		}
+		for _, o := range rivals {
+			if o.remote() == rival.remote() {
+				e.retire(o, l)
+			}
+		}
+	}
+	for _, o := range e.pool.where(func(o *link) bool { return o.server != l.server && o.remote() == l.remote() }) {
+		_ = o.conn.CloseWithError(codeNone, "another server has its address")
+	}
+	return nil
+}
+
+// retire closes a connection that successor has outlived. If the server has moved, its dedicated connections to the old
+// address go too: no stateless reset will come from there.
+func (e *Endpoint) retire(old, successor *link) {
+	_ = old.conn.CloseWithError(codeNone, "outlived")
+	if old.remote() == successor.remote() {
+		return
+	}
+	left := func(o *link) bool { return o.dedicated && o.server == old.server && o.remote() == old.remote() }
+	for _, o := range e.pool.where(left) {
+		_ = o.conn.CloseWithError(codeNone, "outlived")
+	}
+}
+
+// answers reports whether the process at the other end of l answers a request made now.
+func (e *Endpoint) answers(ctx context.Context, l *link) bool {
+	for range challengeRounds {
+		before := l.conn.ConnectionStats()
+		round, cancel := context.WithTimeout(ctx, silenceMax+2*before.SmoothedRTT)
+		err := roundTrip(round, l)
+		cancel()
+		if err == nil {
+			return true
+		}
+		if l.conn.ConnectionStats().PacketsReceived == before.PacketsReceived {
+			break
+		}
+	}
+	return false
+}
+
+// roundTrip opens an empty stream and waits until the peer ends it. Releases without echoKind end an empty gossip
+// stream without complaint.
+func roundTrip(ctx context.Context, l *link) error {
+	kind := echoKind
+	if l.process == (process{}) {
+		kind = Gossip
+	}
+	q, err := l.conn.OpenStreamSync(ctx)
+	if err != nil {
+		return err
+	}
+	defer q.CancelRead(codeNone)
+	defer context.AfterFunc(ctx, func() { q.CancelRead(codeAborted); q.CancelWrite(codeAborted) })()
+	if _, err = q.Write([]byte{byte(kind), 0}); err == nil {
+		_ = q.Close() // fails only if the stream was reset, which the read reports
+		_, err = q.Read(make([]byte, 1))
+	}
+	if s, ok := errors.AsType[*quic.StreamError](err); err == io.EOF || ok && s.Remote {
+		return nil
+	}
+	return err
+}
+
+// sleep waits for d, and reports whether ctx has lasted.
+func sleep(ctx context.Context, d time.Duration) bool {
+	t := time.NewTimer(d)
+	defer t.Stop()
+	select {
+	case <-t.C:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
