@@ -85,8 +85,8 @@ func (c Config) serf(g *gossip, b *border, tags map[string]string, events chan s
 	m.PushPullInterval = 10 * time.Second
 	m.UDPBufferSize = 1100 // fits a QUIC datagram on any path
 	m.EnableCompression = false
-	m.DeadNodeReclaimTime = time.Second // a server may come back on another address
-	m.RequireNodeNames = false          // seeds have none
+	m.DeadNodeReclaimTime = time.Millisecond // a server may come back on another address
+	m.RequireNodeNames = false               // seeds have none
 
 	s := serf.DefaultConfig()
 	s.MemberlistConfig = m

@@ -11,6 +11,8 @@ import (
 
 	"github.com/hashicorp/go-msgpack/v2/codec"
 	"github.com/hashicorp/serf/serf"
+
+	"graticule/transport"
 )
 
 // When two live servers have one id, each asks the others at which address they know that id, and the one without a
@@ -51,12 +53,13 @@ func countVotes(own string, answers []string, voters int) voteResult {
 	return voteStop
 }
 
-// resolveConflicts holds a vote whenever gossip tells of a live server with this one's id. It returns ErrConflict after
+// resolveConflicts holds a vote whenever another process with this server's id answers. It returns ErrConflict after
 // a lost vote, with gossip shut down so that no farewell is sent in the name of the winner.
 func (d *Directory) resolveConflicts(ctx context.Context) error {
 	for warned := false; ; {
+		var other string
 		select {
-		case <-d.border.contested:
+		case other = <-d.border.contested:
 		case <-ctx.Done():
 			return nil
 		}
@@ -66,14 +69,16 @@ func (d *Directory) resolveConflicts(ctx context.Context) error {
 			return nil
 		case err != nil:
 			return fmt.Errorf("ask which of two servers with this server's id stays: %w", err)
+		case result == voteStay || !d.runsAt(ctx, other): // the other one may have stopped meanwhile
 		case result == voteStop:
-			return errors.Join(ErrConflict, d.serf.Shutdown())
+			d.cfg.Logger.Error("another process runs with this server's id", "addr", other)
+			return d.withdraw()
 		case result == voteRetry:
 			if !warned {
 				warned = true
 				d.cfg.Logger.Warn("another server has this server's id; one of them stops when a third server answers")
 			}
-			d.border.contest()
+			d.border.contest(other)
 		}
 	}
 }
@@ -130,10 +135,14 @@ func gossipAddress(m *serf.Member) string {
 	return net.JoinHostPort(m.Addr.String(), strconv.Itoa(int(m.Port)))
 }
 
-// contest asks for a vote, unless one is pending.
-func (b *border) contest() {
-	select {
-	case b.contested <- struct{}{}:
-	default:
-	}
+// contest asks for a vote on the process at an address, unless one is pending.
+func (b *border) contest(address string) { offer(b.contested, address) }
+
+// runsAt reports whether another process with this server's id answers at an address.
+func (d *Directory) runsAt(ctx context.Context, address string) bool {
+	_, err := d.probe(ctx, address, dialLimit)
+	return isTwin(err)
 }
+
+// isTwin reports whether a probe has failed because it reached another process with this server's id.
+func isTwin(err error) bool { return errors.Is(err, transport.ErrSameID) }

@@ -19,9 +19,9 @@ import (
 	"graticule/internal/host"
 )
 
-// ErrConflict means that gossip shut this server out: another one uses its id.
-var ErrConflict = errors.New("region: another server with this server's id is in the cluster: the data folder was copied; " +
-	"keep the original, and start the copy with an empty folder")
+// ErrConflict means that another process is proven to run with this server's id, and the cluster keeps that one.
+var ErrConflict = errors.New("region: another server with this server's id is in the cluster: the data folder was copied, " +
+	"and both run; this one stops. Keep both folders until you know which is the original. A new server needs a folder of its own")
 
 // eventBacklog is how many of serf's events may wait for Run.
 const eventBacklog = 1024
@@ -37,6 +37,8 @@ type Directory struct {
 
 	joining chan struct{} // its one token is held while serf joins; serf would block on a mutex
 	telling chan struct{} // its one token is held while serf is told of a change of self
+
+	refusers chan string // addresses of servers that refuse this process
 
 	closed    atomic.Bool
 	discovery discovery
@@ -61,14 +63,19 @@ func New(cfg Config) (*Directory, error) {
 	}
 	d := &Directory{
 		cfg: cfg, self: cfg.Self, events: make(chan serf.Event, eventBacklog), gossip: newGossip(cfg.Network, advertise),
-		joining: make(chan struct{}, 1), telling: make(chan struct{}, 1),
+		joining: make(chan struct{}, 1), telling: make(chan struct{}, 1), refusers: make(chan string, 64),
 		border: &border{
 			log: cfg.Logger, self: cfg.Self.ID, address: advertise.String(),
-			elsewhere: make(chan string, 1), contested: make(chan struct{}, 1),
+			claims:    claims{pending: map[string]string{}, busy: map[string]bool{}, added: make(chan struct{}, 1)},
+			contested: make(chan string, 1),
 		},
 	}
 	d.border.belong(cfg.Self.Formed)
 	d.beginDiscovery()
+	d.gossip.topology = d.Topology
+	if n, ok := cfg.Network.(endpoint); ok {
+		n.OnRefused(func(addr string) { offer(d.refusers, addr) })
+	}
 	if d.serf, err = serf.Create(cfg.serf(d.gossip, d.border, tags, d.events)); err != nil {
 		return nil, errors.Join(fmt.Errorf("start gossip: %w", err), d.gossip.Shutdown())
 	}
@@ -112,7 +119,8 @@ func (d *Directory) Run(ctx context.Context) error {
 	stop := context.AfterFunc(ctx, d.gossip.cancel)
 	defer stop()
 	g.Go(func() error { return d.watch(ctx) })
-	g.Go(func() error { return d.lookElsewhere(ctx) })
+	g.Go(func() error { return d.followMoves(ctx) })
+	g.Go(func() error { return d.heedRefusals(ctx) })
 	g.Go(func() error { return d.resolveConflicts(ctx) })
 	for _, seed := range d.seeds() {
 		g.Go(func() error { return d.seek(ctx, seed) })
@@ -156,7 +164,7 @@ func (d *Directory) refresh() {
 	}
 	for _, s := range d.serf.Members() {
 		m := decode(s)
-		d.border.met.Store(m.ID, true)
+		d.border.met.Store(m.ID, gossipAddress(&s))
 		if m.ID == t.self {
 			m = d.self
 			m.State = Alive
@@ -189,7 +197,7 @@ func (d *Directory) refresh() {
 // report logs who came, failed or left.
 func (d *Directory) report(old, t *Topology) {
 	for _, m := range t.members {
-		if o, ok := old.Member(m.ID); m.ID != t.self && (!ok || o.State != m.State) {
+		if o, ok := old.Member(m.ID); m.ID != t.self && (!ok || o.State != m.State || o.Cluster != m.Cluster) {
 			level := slog.LevelInfo
 			if m.State == Failed {
 				level = slog.LevelWarn

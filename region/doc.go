@@ -14,7 +14,8 @@
 // others from serf's network coordinates.
 //
 // Goroutines: serf's and memberlist's own, ended by Close; Run, and under it one per
-// seed and one for votes on a duplicate id, ended with Run's context. Directory.mu
+// seed, one per server whose address is in doubt (moves.go) and two for a duplicate id
+// (conflict.go, refused.go), ended with Run's context. Directory.mu
 // is a leaf but for serf's own locks; nothing that waits runs under it.
 //
 // The package must not import anything above floor 1; serf and memberlist are

@@ -17,13 +17,11 @@ type border struct {
 	log    *slog.Logger
 	formed atomic.Pointer[string] // the cluster this server belongs to
 	warned sync.Map               // ids of servers that were complained about
-	met    sync.Map               // ids of servers that gossip knows already: it must hear what becomes of them
+	met    sync.Map               // the addresses, by id, of servers that gossip knows already: it must hear what becomes of them
 
 	self, address string      // this server's id, and where the others find it
-	elsewhere     chan string // an address where others believe it to be
-	double        atomic.Bool // another server with its id lives
-
-	contested chan struct{} // signalled on news of that server
+	claims        claims      // news of servers at other addresses than the recorded ones
+	contested     chan string // an address at which another process with this server's id has answered
 }
 
 func (b *border) belong(cluster string) { b.formed.Store(&cluster) }
@@ -37,8 +35,10 @@ func (b *border) foreign(cluster string) bool {
 // NotifyMerge implements serf.MergeDelegate: it is asked about each server that
 // gossip hears of, and about all that another server tells of at once.
 func (b *border) NotifyMerge(members []*serf.Member) error {
-	if len(members) == 1 && members[0].Name == b.self {
-		return b.ghost(members[0])
+	if len(members) == 1 {
+		if err := b.heard(members[0]); err != nil || members[0].Name == b.self {
+			return err
+		}
 	}
 	ours, theirs := 0, ""
 	for _, m := range members {

@@ -2,6 +2,7 @@ package region
 
 import (
 	"context"
+	"math/rand/v2"
 	"net"
 	"strconv"
 	"sync"
@@ -17,7 +18,20 @@ const (
 	dialLimit     = 3 * time.Second // to reach a server for a push and pull of state
 )
 
-// gossip is memberlist's transport on a transport.Network.
+// prober is a Network that can tell processes apart.
+type prober interface {
+	Probe(ctx context.Context, addr, want string) (transport.Peer, error)
+}
+
+// endpoint is what the real Network can do beyond the interface.
+type endpoint interface {
+	SendPacketTo(addr, want string, b []byte) error
+	OnRefused(func(addr string))
+	Explain(ctx context.Context, addr, want string, err error) transport.Problem
+}
+
+// gossip is memberlist's transport on a transport.Network. It goes by server id: an address is only where to look for a
+// server that is not connected.
 type gossip struct {
 	net       transport.Network
 	advertise *net.UDPAddr
@@ -27,6 +41,7 @@ type gossip struct {
 	cancel    context.CancelFunc
 	stop      chan struct{}
 	once      sync.Once
+	topology  func() *Topology // returns nil at first
 }
 
 var _ memberlist.NodeAwareTransport = (*gossip)(nil)
@@ -68,13 +83,39 @@ func (g *gossip) FinalAdvertiseAddr(string, int) (net.IP, int, error) {
 
 // WriteTo implements memberlist.Transport.
 func (g *gossip) WriteTo(b []byte, addr string) (time.Time, error) {
-	now := time.Now()
-	return now, g.net.SendPacket(addr, b)
+	return g.WriteToAddress(b, memberlist.Address{Addr: addr})
 }
 
 // WriteToAddress implements memberlist.NodeAwareTransport.
 func (g *gossip) WriteToAddress(b []byte, a memberlist.Address) (time.Time, error) {
-	return g.WriteTo(b, a.Addr)
+	now := time.Now()
+	return now, g.send(b, a.Name, a.Addr)
+}
+
+func (g *gossip) send(b []byte, server, addr string) error {
+	if n, ok := g.net.(endpoint); ok {
+		return n.SendPacketTo(g.locate(server, addr), server, b)
+	}
+	return g.net.SendPacket(addr, b)
+}
+
+// locate returns where to look for a server that memberlist has at addr, which is what the server's advertised name
+// resolved to on its own machine at its start. The name is better if that was a loopback address, and may be if the
+// server has failed.
+func (g *gossip) locate(server, addr string) string {
+	t := g.topology()
+	if t == nil {
+		return addr
+	}
+	m, known := t.Member(server)
+	host, _, _ := net.SplitHostPort(m.Cluster)
+	if !known || host == "" || net.ParseIP(host) != nil {
+		return addr
+	}
+	if at, ok := address(addr).(*net.UDPAddr); ok && at.IP.IsLoopback() || m.State == Failed && rand.N(2) == 0 {
+		return m.Cluster
+	}
+	return addr
 }
 
 // PacketCh implements memberlist.Transport.
@@ -90,7 +131,7 @@ func (g *gossip) DialTimeout(addr string, timeout time.Duration) (net.Conn, erro
 func (g *gossip) DialAddressTimeout(a memberlist.Address, timeout time.Duration) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(g.ctx, min(timeout, dialLimit))
 	defer cancel()
-	c, err := g.net.Dial(ctx, a.Addr, a.Name, transport.Gossip, nil)
+	c, err := g.net.Dial(ctx, g.locate(a.Name, a.Addr), a.Name, transport.Gossip, nil)
 	if err != nil {
 		return nil, err
 	}

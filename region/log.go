@@ -19,6 +19,7 @@ func (r relay) Write(b []byte) (int, error) {
 	if !ok {
 		level, rest = "", text
 	}
+	rest = strings.Replace(rest, "TCP ping", "ping on a QUIC stream", 1) // nothing between servers is TCP
 	if level == "ERR" {
 		r.l.Info("gossip", "text", rest)
 	} else {

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/serf/serf"
+
+	"graticule/transport"
 )
 
 const (
@@ -38,6 +40,9 @@ func (d *Directory) ownSeed(seed string) bool {
 // have forgotten each other.
 func (d *Directory) seek(ctx context.Context, seed string) error {
 	pause, first := seekFirst, true
+	var cause transport.Cause
+	var explaining sync.WaitGroup
+	defer explaining.Wait()
 	for ctx.Err() == nil {
 		t := d.Topology()
 		if d.met(ctx, t, seed) {
@@ -53,13 +58,13 @@ func (d *Directory) seek(ctx context.Context, seed string) error {
 		}
 		err := d.join(ctx, seed)
 		d.seedTried(&first, err == nil)
+		explaining.Wait()
 		if err == nil {
-			pause = seekFirst
-			if d.met(ctx, d.Topology(), seed) {
+			if cause = ""; d.met(ctx, d.Topology(), seed) {
 				continue
 			}
 		} else if ctx.Err() == nil {
-			d.cfg.Logger.Debug("seed does not answer", "seed", seed, "error", err)
+			explaining.Go(func() { d.explain(ctx, seed, err, &cause) }) // beside the pause
 		}
 		if !wait(ctx, pause/2+rand.N(pause)) {
 			return nil
@@ -74,7 +79,7 @@ func (d *Directory) seek(ctx context.Context, seed string) error {
 func (d *Directory) join(ctx context.Context, seed string) error {
 	all, err := d.cfg.Host.ResolveUDP(ctx, seed)
 	if err != nil {
-		return err
+		return unreachable{seed, err}
 	}
 	errs := make([]error, len(all))
 	var wg sync.WaitGroup
@@ -88,10 +93,47 @@ func (d *Directory) join(ctx context.Context, seed string) error {
 	return errors.Join(errs...)
 }
 
+// joinAt finds out anew who runs at an address: a connection made to it earlier may be to a server that has left it.
 func (d *Directory) joinAt(ctx context.Context, address string) error {
+	peer, err := d.probe(ctx, address, dialLimit)
+	if isTwin(err) {
+		d.border.contest(address)
+	}
+	if err != nil {
+		return unreachable{address, err}
+	}
+	if peer.Self {
+		return nil
+	}
+	return d.exchange(ctx, peer.Server, address)
+}
+
+// unreachable is the failure of a probe.
+type unreachable struct {
+	address string
+	error
+}
+
+// explain logs why a seed does not answer, unless that is the cause it was last time.
+func (d *Directory) explain(ctx context.Context, seed string, err error, last *transport.Cause) {
+	d.cfg.Logger.Debug("seed does not answer", "seed", seed, "error", err)
+	failed, probed := errors.AsType[unreachable](err)
+	n, ok := d.cfg.Network.(endpoint)
+	if !ok || !probed {
+		return
+	}
+	if p := n.Explain(ctx, failed.address, "", failed.error); p.Cause != *last && ctx.Err() == nil {
+		*last = p.Cause
+		d.cfg.Logger.Warn("a seed cannot be reached", "seed", seed, "cause", string(p.Cause), "detail", p.Detail)
+	}
+}
+
+// exchange compares the members with a server.
+func (d *Directory) exchange(ctx context.Context, server, address string) error {
 	if d.serf.State() != serf.SerfAlive {
 		return errors.New("this server is leaving")
 	}
+	address = server + "/" + address
 	if _, err := d.serf.Memberlist().Join([]string{address}); err != nil {
 		return err
 	}
