@@ -9,6 +9,7 @@ import (
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
 	"graticule/node/internal/peerauth"
+	"graticule/replication"
 	"graticule/transport"
 )
 
@@ -33,6 +34,7 @@ func (n *Node) peerStreams() map[transport.Kind]peerStream {
 func (n *Node) servePeers() {
 	n.local.Gate = peerauth.Gate{State: n.local.Catalog.State, SystemMembers: n.system.GroupMembers}
 	n.peers.Ops = n.peerOperations()
+	n.local.Network.StripeTo(func(string) bool { return n.local.FormatLevel() >= replication.Level4 })
 	for kind, s := range n.peerStreams() {
 		n.local.Network.Handle(kind, func(ctx context.Context, header []byte, c transport.Conn) {
 			if err := s.admit(ctx, c.Peer(), header); err != nil {

@@ -74,7 +74,7 @@ func New(cfg Config) (*Directory, error) {
 	d.beginDiscovery()
 	d.gossip.topology = d.Topology
 	if n, ok := cfg.Network.(endpoint); ok {
-		n.OnRefused(func(addr string) { offer(d.refusers, addr) })
+		n.Exclusive(func(addr string) { offer(d.refusers, addr) })
 	}
 	if d.serf, err = serf.Create(cfg.serf(d.gossip, d.border, tags, d.events)); err != nil {
 		return nil, errors.Join(fmt.Errorf("start gossip: %w", err), d.gossip.Shutdown())

@@ -26,7 +26,7 @@ type prober interface {
 // endpoint is what the real Network can do beyond the interface.
 type endpoint interface {
 	SendPacketTo(addr, want string, b []byte) error
-	OnRefused(func(addr string))
+	Exclusive(refused func(addr string))
 	Explain(ctx context.Context, addr, want string, err error) transport.Problem
 }
 

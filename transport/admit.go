@@ -19,8 +19,9 @@ const challengeRounds = 3
 
 var errTooMany = errors.New("too many connections of one server")
 
-// OnRefused sets who hears that the server at addr refuses this process for another one with its id. It must not block.
-func (e *Endpoint) OnRefused(h func(addr string)) { e.refused.Store(&h) }
+// Exclusive has the endpoint refuse a second process of a server while the connected one answers. refused hears that
+// the server at addr does that to this process. It must not block.
+func (e *Endpoint) Exclusive(refused func(addr string)) { e.refused.Store(&refused) }
 
 // noteRefusal passes on the error of a connection if it is such a refusal.
 func (e *Endpoint) noteRefusal(conn *quic.Conn, err error) {
@@ -37,7 +38,7 @@ func (e *Endpoint) admit(ctx context.Context, l *link, addr string) error {
 		return ErrSameID
 	}
 	for {
-		rivals, ok := e.pool.add(l, addr, e.cfg.Limits.ConnsPerPeer, e.cfg.Exclusive)
+		rivals, ok := e.pool.add(l, addr, e.cfg.Limits.ConnsPerPeer, e.refused.Load() != nil)
 		if ok {
 			break
 		}

@@ -22,7 +22,7 @@ func TestASecondProcessIsRefusedUntilTheFirstIsGone(t *testing.T) {
 	onWAN(t, 80*time.Millisecond, func(t *testing.T, w *wan) {
 		a, first, second := w.start(t, "a", addrA), w.start(t, "b", addrB), w.start(t, "b", addrC)
 		refusers := make(chan string, 10)
-		second.OnRefused(func(addr string) { refusers <- addr })
+		second.Exclusive(func(addr string) { refusers <- addr })
 		feed, err := a.DialDedicated(t.Context(), addrB, "b", Query, nil)
 		if err = errors.Join(err, talk(t, a, addrB, "b")); err != nil {
 			t.Fatal(err)

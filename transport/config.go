@@ -18,10 +18,8 @@ type Config struct {
 	Realm    string   // endpoints connect only to those with the same one; it keeps a clone from its original
 	Latency  *Latency // round trips added on purpose; nil adds none and costs nothing
 	Limits   Limits
-	// Exclusive refuses a second process of a server while the connected one answers.
-	Exclusive bool
-	Host      *host.Host   // opens the socket and resolves names; nil is the operating system
-	Logger    *slog.Logger // default: discard
+	Host     *host.Host   // opens the socket and resolves names; nil is the operating system
+	Logger   *slog.Logger // default: discard
 }
 
 // Limits bound what peers may ask of an endpoint and how long it waits for

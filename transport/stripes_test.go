@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -212,4 +213,33 @@ func FuzzHelloAndSegments(f *testing.F) {
 			t.Errorf("%d bytes from %d", len(got), len(b))
 		}
 	})
+}
+
+var printRates = flag.Bool("rates", false, "measure the rates that docs/network.md gives")
+
+func TestRatesUnderLoss(t *testing.T) {
+	if !*printRates {
+		t.Skip("a measurement; run it with -rates")
+	}
+	for _, loss := range []float64{0, 0.001, 0.01} {
+		for _, striped := range []bool{false, true} {
+			onWAN(t, 80*time.Millisecond, func(t *testing.T, w *wan) {
+				w.rate = 125e6
+				a, b := w.start(t, "a", addrA), w.start(t, "b", addrB)
+				a.StripeTo(func(string) bool { return striped })
+				stop := make(chan struct{})
+				small := pingUntil(t, a, b, stop)
+				w.set(func() { w.loss = loss })
+				size := 128 << 20
+				if !striped && loss > 0 {
+					size = 24 << 20
+				}
+				rate := transfer(t, a.DialDedicated, b, size)
+				close(stop)
+				took := <-small
+				t.Logf("loss %v, striped %v: %.2f MB/s over %d connections; small messages: p99 %v of %d",
+					loss, striped, rate, a.Links()["b"].Connections, took[len(took)*99/100], len(took))
+			})
+		}
+	}
 }

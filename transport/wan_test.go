@@ -42,7 +42,8 @@ func (w *wan) set(change func()) {
 
 func (w *wan) start(t *testing.T, server, addr string, change ...func(*Config)) *Endpoint {
 	t.Helper()
-	e, _ := listen(t, server, append(change, func(c *Config) { c.Listen, c.Host, c.Exclusive = addr, &host.Host{Network: w}, true })...)
+	e, _ := listen(t, server, append(change, func(c *Config) { c.Listen, c.Host = addr, &host.Host{Network: w} })...)
+	e.Exclusive(func(string) {})
 	e.StripeTo(func(string) bool { return true })
 	e.Handle(Query, echo)
 	return e
