@@ -17,6 +17,7 @@ const (
 	EventServerUp      = "server-up"
 	EventMove          = "move"
 	EventRestored      = "restored-folder"
+	EventEmptyFolder   = "empty-folder"
 	EventRepairBlocked = "repair-blocked"
 )
 

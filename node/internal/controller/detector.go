@@ -21,6 +21,8 @@ const (
 type detector struct {
 	mu      sync.Mutex
 	servers map[string]*outage // only those that are down, or were recently
+	// successors holds, for servers that are down, the one that has come back in their place with an empty folder.
+	successors map[string]string
 }
 
 type outage struct {
@@ -53,6 +55,32 @@ func (d *detector) observe(down []string, elapsed, grace time.Duration) {
 	maps.DeleteFunc(d.servers, func(_ string, o *outage) bool { return !o.down && o.lasted/forgetAfter >= grace })
 }
 
+// observeSuccessors notes the servers whose data is gone, so that waiting for them is of no use. A successor must hold
+// no replica when it is first seen: otherwise it is just another server with the same name.
+func (d *detector) observeSuccessors(state *catalog.State, down []string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	successors := map[string]string{}
+	for _, id := range down {
+		next := state.Successor(id, func(other string) bool { return !slices.Contains(down, other) })
+		if next == nil {
+			continue
+		}
+		holds := slices.ContainsFunc(state.Sorted(), func(db *catalog.Database) bool { return db.Role(next.ID) != "" })
+		if !holds || d.successors[id] == next.ID {
+			successors[id] = next.ID
+		}
+	}
+	d.successors = successors
+}
+
+// successorOf returns the id of the server that has come back in the place of one, or "".
+func (d *detector) successorOf(id string) string {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.successors[id]
+}
+
 // liveness lists the servers that are not stable. With a negative grace period none is ever lost or held down.
 func (d *detector) liveness(grace time.Duration) map[string]catalog.Liveness {
 	d.mu.Lock()
@@ -60,10 +88,11 @@ func (d *detector) liveness(grace time.Duration) map[string]catalog.Liveness {
 	out := map[string]catalog.Liveness{}
 	for id, o := range d.servers {
 		switch {
-		case o.down && grace > 0 && o.lasted >= grace:
+		case o.down && grace > 0 && (o.lasted >= grace || d.successors[id] != ""):
 			out[id] = catalog.Lost
 		case o.down:
 			out[id] = catalog.Down
+		case o.losses == 0 && slices.Contains(slices.Collect(maps.Values(d.successors)), id): // gossip was slower than the catalog
 		case o.lasted/time.Duration(min(max(o.losses, 1), holdDownMax)) < grace:
 			out[id] = catalog.Returned
 		}

@@ -59,6 +59,21 @@ func livenessEvents(state *catalog.State, servers map[string]catalog.Liveness, n
 	return events
 }
 
+// emptyFolderEvents reports the servers that have come back under a new id, unless the log has that already.
+func emptyFolderEvents(state *catalog.State, successorOf func(id string) string, now int64) (events []catalog.Event) {
+	for _, srv := range state.Roster() {
+		next := state.Servers[successorOf(srv.ID)]
+		if next == nil {
+			continue
+		}
+		e := catalog.Event{Time: now, Kind: catalog.EventEmptyFolder, Server: srv.Name, Message: state.EmptyFolderMessage(srv.ID, next)}
+		if !slices.ContainsFunc(state.Events, func(o catalog.Event) bool { return o.Message == e.Message }) {
+			events = append(events, e)
+		}
+	}
+	return events
+}
+
 // blockedEvents reports an impossible repair, unless it was logged since the database's last move.
 func blockedEvents(state *catalog.State, r catalog.Repair, now int64) []catalog.Event {
 	name := state.ByID(r.Database).Name

@@ -22,7 +22,9 @@ func (n *Controller) WatchServers(ctx context.Context) {
 		if g := n.System.Group(); g != nil {
 			if _, connected := g.Leader(); connected {
 				state, _ := n.Catalog.State()
-				n.detector.observe(n.Unavailable(state), min(time.Since(last), time.Second), n.GracePeriod())
+				down := n.Unavailable(state)
+				n.detector.observe(down, min(time.Since(last), time.Second), n.GracePeriod())
+				n.detector.observeSuccessors(state, down)
 			}
 		}
 	}
@@ -45,6 +47,7 @@ func (n *Controller) heal(ctx context.Context) error {
 	grace, now := n.gracePeriod(state), time.Now().UnixNano()
 	servers := n.detector.liveness(grace)
 	command := catalog.Command{Events: livenessEvents(state, servers, now)}
+	command.Events = append(command.Events, emptyFolderEvents(state, n.detector.successorOf, now)...)
 	if grace <= 0 {
 		n.copies = copyTracker{}
 		command.Events = append(command.Events, residencyEvents(state, now)...)
