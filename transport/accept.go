@@ -135,11 +135,11 @@ func (e *Endpoint) handle(s *stream) {
 	}
 	_ = s.SetReadDeadline(time.Time{})
 	e.layer(s, flags, token)
-	switch kind {
-	case echoKind:
+	switch {
+	case kind == echoKind && len(header) == 0:
 		_ = s.Close()
 		return
-	case chunkKind:
+	case kind == chunkKind:
 		e.receiveChunk(header, s)
 		return
 	}
