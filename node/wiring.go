@@ -64,6 +64,7 @@ func (n *Node) wire() {
 		System:      &n.system,
 		StoreBuffer: n.storeBuffer,
 		PageCache:   n.newPageCache(),
+		Background:  n.sessions.Admission.Background,
 		Config: replica.Config{
 			BlockedNets:  cfg.BlockedNets,
 			DataDir:      cfg.DataDir,

@@ -47,6 +47,7 @@ func (n *Set) openStore(ctx context.Context, def catalog.Database, h *health) (_
 		PageCache: n.PageCache, Logger: n.Log, Strict: true, Level: n.FormatLevel, FS: n.Host.FS(), OnFatal: n.Fatal,
 		ChangeRetention: func() graphstore.ChangeRetention { return n.changeRetention(&def) },
 		OnStopped:       func(cause error) { n.quarantine(def, cause) },
+		Background:      n.Background,
 		OnDamage:        func(d graphstore.Damage) { n.noteDamage(&def, h, d) },
 	}
 	refilled, err := n.refills.finish(def.ID)

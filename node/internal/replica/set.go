@@ -51,7 +51,8 @@ type Deps struct {
 	Peers       Peers
 	System      System
 	StoreBuffer func() int64
-	PageCache   *graphstore.PageCache // shared by all replicas
+	PageCache   *graphstore.PageCache                                   // shared by all replicas
+	Background  func(ctx context.Context, step func(workers int)) error // see graphstore.Config
 	Config      Config
 	Dynamic     func() Dynamic
 }
