@@ -141,6 +141,9 @@ func (n *Set) stage(ctx context.Context, database string, s Seed) (result *archi
 			err = seedsource.ErrConfined
 		}
 	}
+	if err == nil && s.Copy == "" {
+		err = checkSeedLevel(dir, n.FormatLevel())
+	}
 	if err == nil && s.Standby {
 		err = graphstore.FoundStandby(dir, s.Incarnation)
 	} else if err == nil {

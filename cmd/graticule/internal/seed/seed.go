@@ -41,6 +41,7 @@ func New(folder, database string) (*Seed, error) {
 	if s.Builder, err = graphstore.NewBuilder(s.storeDir()); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
+	s.Builder.PackFloats()
 	return s, nil
 }
 
