@@ -83,7 +83,7 @@ func inverseNorm(row []float32) float32 {
 // sumRows sets sum to the weighted sum of the rows of u's neighbours. It asks for the rows of later relationships early,
 // also those of the next nodes, so that their cache misses overlap.
 func (g *Graph) sumRows(u Node, matrix, sum []float32) {
-	const ahead = 6
+	const ahead = 16
 	clear(sum)
 	weights, targets := g.weights(u), g.Targets[g.Offsets[u]:]
 	for i, v := range g.Neighbours(u) {
