@@ -86,6 +86,11 @@ func (pl *planner) countable() (shape pathcount.Pattern, c countPlan, ok bool) {
 			shape.Unequal = append(shape.Unequal, [2]int(elements))
 		case len(elements) == 2 && elements[1] < len(p.Nodes) && !pr.searches:
 			c.across, c.reads = append(c.across, pr), append(c.reads, pr.reads...)
+			for slot := range pr.deps { // one that the pattern itself makes, as of {v: a.v}, lists no reads
+				if len(pr.reads) == 0 {
+					c.reads = append(c.reads, variableRead{Slot: slot})
+				}
+			}
 		default:
 			return shape, c, false
 		}
