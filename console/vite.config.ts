@@ -1,3 +1,4 @@
+import { lexer } from "marked";
 import { defineConfig, type Plugin } from "vite";
 
 /** force-graph adds style elements on import, which the content security policy forbids. query.css has its rules. */
@@ -7,9 +8,18 @@ const withoutInjectedStyles: Plugin = {
     /node_modules\/(force-graph|float-tooltip)\//.test(id) ? code.replace(/^styleInject\(\w+\);$/m, "") : null,
 };
 
+/** Parses pages of the manual at build time, so that the bundle needs neither a parser nor innerHTML. */
+const markdownTokens: Plugin = {
+  name: "markdown-tokens",
+  transform: (text, id) =>
+    id.endsWith(".md")
+      ? `export default ${JSON.stringify(lexer(text), (key, value: unknown) => (key === "raw" ? undefined : value))}`
+      : null,
+};
+
 export default defineConfig({
   base: "/console/",
-  plugins: [withoutInjectedStyles],
+  plugins: [withoutInjectedStyles, markdownTokens],
   build: {
     outDir: "dist/app",
     // Older targets compile light-dark() away.

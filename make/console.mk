@@ -10,7 +10,7 @@ console/node_modules/.package-lock.json: console/package-lock.json
 
 # Folders are listed too, so that removing a file rebuilds.
 console/dist/app/index.html: console/node_modules/.package-lock.json console/index.html console/vite.config.ts \
-		$(shell find console/src)
+		docs/troubleshooting.md $(shell find console/src)
 	cd console && npm run --silent build -- --logLevel warn
 
 console-lint: console/node_modules/.package-lock.json ## tsc, eslint and prettier on the console

@@ -4,8 +4,11 @@ import { ActivityView } from "./activity/ActivityView";
 import { api, type Session } from "./api/console";
 import { credentials } from "./api/http";
 import { ClusterView } from "./cluster/ClusterView";
+import { DatabaseView } from "./history/DatabaseView";
+import { ServerView } from "./history/ServerView";
 import { Login } from "./Login";
 import logo from "./logo.svg";
+import { RemedyView } from "./problems/RemedyView";
 import { QueryView } from "./query/QueryView";
 import { TracesView } from "./traces/TracesView";
 import { TraceView } from "./traces/TraceView";
@@ -22,6 +25,9 @@ const VIEWS = [
   { id: "traces", title: "Traces", Icon: ChartGantt },
   { id: "activity", title: "Activity", Icon: Activity },
 ];
+
+/** The pages below the Cluster view. */
+const DETAILS = ["server", "database", "remedy"];
 
 function logOut() {
   credentials.clear();
@@ -41,7 +47,8 @@ export function App() {
 function Shell({ toggleTheme }: { toggleTheme: () => void }) {
   const { data: session, error, refresh } = usePoll(api.session, 2000);
   const route = useRoute();
-  const view = VIEWS.find((v) => v.id === route.view)?.id ?? "query";
+  const detail = DETAILS.find((name) => name === route.view && route.id);
+  const view = detail ? "cluster" : (VIEWS.find((v) => v.id === route.view)?.id ?? "query");
   useEffect(() => {
     if (session?.passwordChangeRequired) logOut();
   }, [session]);
@@ -78,7 +85,10 @@ function Shell({ toggleTheme }: { toggleTheme: () => void }) {
         <div hidden={view !== "query"}>
           <QueryView session={session} onSystemUpdate={refresh} />
         </div>
-        {view === "cluster" && <ClusterView session={session} />}
+        {view === "cluster" && !detail && <ClusterView session={session} />}
+        {detail === "server" && <ServerView session={session} id={route.id!} />}
+        {detail === "database" && <DatabaseView session={session} name={route.id!} />}
+        {detail === "remedy" && <RemedyView kind={route.id!} />}
         {view === "traces" &&
           (route.id ? <TraceView id={route.id} /> : <TracesView session={session} filter={route.filter} />)}
         {view === "activity" && <ActivityView session={session} />}

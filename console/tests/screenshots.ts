@@ -38,10 +38,21 @@ test("every view", async ({ app, page, demo }) => {
     await app.open(view);
     await shoot(view.toLowerCase(), view === "Cluster");
   }
+  await app.section("Databases").getByRole("link", { name: "Charts" }).first().click();
+  await expect(app.section("Commits per second")).toBeVisible({ timeout: 60_000 });
+  await shoot("database");
+  await app.section("Replicas").getByRole("link").first().click();
+  await shoot("server", true);
+  await app.open("Cluster");
   const leader = await app.group("Leader of neo4j").locator("strong").innerText();
   demo.control("kill", leader);
   await expect(app.group(leader)).toContainText("Unavailable");
+  await expect(app.section("Problems")).toContainText("unavailable");
   await shoot("failover");
+  await app.group(leader).getByRole("link").click();
+  await shoot("server-down");
+  await app.section("Problems").getByRole("link", { name: "How to fix this" }).first().click();
+  await shoot("remedy");
   demo.control("start", leader);
   await demo.healthy();
 });

@@ -88,12 +88,15 @@ func (f *findings) replication(s *Server) {
 			add(critical(archiveStuck, "Read the error in dbms.archive.status(), and repair the bucket, its credentials or "+
 				"the mount. Once the log passes db.archive.log_limit, the archive gets a gap."),
 				"the archive of database %s is not being written", m.Database)
+		case m.Name == "commit_time_ahead_seconds" && m.Value > skewMax.Seconds():
+			add(warning(commitsAhead, "Synchronize the clocks. Until that time has passed, restore by transaction id."),
+				"the last commit of database %s has a time in the future", m.Database)
 		case m.Name == "archive_gaps" && m.Value > 0:
 			add(warning(archiveGaps, "dbms.archive.status() lists what cannot be restored. "+
-				"A standby that meets a gap must be created anew."), "the archive of database %s has gaps", m.Database)
+				"A standby that meets a gap must be recreated."), "the archive of database %s has gaps", m.Database)
 		case m.Name == "standby_lag_seconds" && m.Value > archiveLagMax:
 			add(warning(standbyBehind, "Read the error in dbms.archive.standbys()."),
-				"the standby %s is behind its archive", m.Database)
+				"the standby %s is behind its archive, or its source has gone quiet", m.Database)
 		}
 	}
 }

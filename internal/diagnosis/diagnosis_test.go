@@ -28,12 +28,12 @@ func healthy() *Cluster {
 
 func addServer(c *Cluster, name, id string) {
 	c.Tables["servers"] = append(c.Tables["servers"], Row{
-		"serverId": id, "name": name, "address": name + ":7687", "health": "Available", "state": "Enabled", "version": "1",
+		"serverId": id, "name": name, "address": name + ":7687", "health": "Available", "state": "Enabled",
 		"requestedHosting": []any{"orders", system},
 	})
 	c.Tables["connectivity"] = append(c.Tables["connectivity"], Row{"serverId": id, "port-address": name + ":6000"})
 	c.Servers = append(c.Servers, &Server{ID: id, Name: name, Report: Report{
-		ServerID: id, Quorum: true, Now: c.Taken, Started: c.Taken.Add(-time.Hour), Certificates: map[string]time.Time{},
+		ServerID: id, Version: "1", Quorum: true, Now: c.Taken, Started: c.Taken.Add(-time.Hour), Certificates: map[string]time.Time{},
 	}})
 }
 
@@ -76,6 +76,8 @@ func stage(t *testing.T, c *Cluster, line string) {
 		s.Metrics = append(s.Metrics, Sample{Name: args[0], Value: number(args[1]), Database: args[2]})
 	case "logs":
 		s.Report.Log = append(s.Report.Log, LogEntry{Time: c.Taken.Add(-duration(args[0])), Level: args[1], Message: rest(2)})
+	case "version":
+		s.Report.Version = args[0]
 	case "clock":
 		s.Offset = duration(args[0])
 	case "started":

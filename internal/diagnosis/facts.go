@@ -114,7 +114,7 @@ type Sample struct {
 
 const metricsRead = " servers_alive is_leader disk_full disk_free_bytes databases_failed transaction_memory_bytes " +
 	"transaction_memory_limit_bytes replication_lag_seconds replication_silence_seconds backup_timestamp_seconds " +
-	"archive_restorable archive_failing archive_lag_seconds archive_gaps standby_lag_seconds "
+	"archive_restorable archive_failing archive_lag_seconds archive_gaps standby_lag_seconds commit_time_ahead_seconds "
 
 // Reads reports whether a rule looks at a metric.
 func Reads(metric string) bool { return strings.Contains(metricsRead, " "+metric+" ") }

@@ -29,6 +29,7 @@ const (
 	longTransaction Kind = "transaction-runs-long"
 	memory          Kind = "transaction-memory-is-short"
 	archiveStuck    Kind = "archive-is-stuck"
+	commitsAhead    Kind = "commit-time-is-in-the-future"
 	archiveGaps     Kind = "archive-has-gaps"
 	standbyBehind   Kind = "standby-is-behind"
 	stale           Kind = "secondary-is-stale"
@@ -59,7 +60,7 @@ func causes() []cause {
 		{diskHung, isolated, ofDatabase},
 		{diskFull, []Kind{notReady, replicaFailed, stale, loggedError}, ofDatabase},
 		{certExpired, []Kind{distrust, cutOff, boltAddress, loggedError, incomplete}, nil},
-		{clock, []Kind{archiveStuck, standbyBehind, loggedError}, nil},
+		{clock, []Kind{archiveStuck, standbyBehind, loggedError}, []Kind{commitsAhead}},
 		{emptyFolder, ofServer, ofDatabase},
 		{duplicate, isolated, ofDatabase},
 		{distrust, isolated, ofDatabase},
@@ -76,6 +77,7 @@ func causes() []cause {
 		{longTransaction, []Kind{memory}, nil},
 		{memory, nil, nil},
 		{archiveStuck, nil, []Kind{archiveGaps, backupOld, loggedError}},
+		{kind: commitsAhead},
 		{kind: archiveGaps}, {kind: standbyBehind}, {kind: stale}, {kind: survival}, {kind: diskLow},
 		{kind: certExpiring}, {kind: backupOld}, {kind: idleServer}, {kind: versions}, {kind: noSecret},
 		{kind: loggedError}, {kind: incomplete},

@@ -35,10 +35,10 @@ func Problems(c *Cluster) []Problem {
 	f.links()
 	f.membership()
 	f.clocks()
+	f.certificates()
 	f.backups()
 	for _, s := range c.Servers {
 		f.resources(s)
-		f.certificates(s)
 		f.replication(s)
 		f.transactions(s)
 		f.log(s)

@@ -32,15 +32,26 @@ func (f *findings) resources(s *Server) {
 	}
 }
 
-func (f *findings) certificates(s *Server) {
+// certificates takes those with the same expiry for one, which many ports and servers may share.
+func (f *findings) certificates() {
 	const renew = "Replace its files, which needs no restart. With the Terraform modules, apply."
-	for _, port := range slices.Sorted(maps.Keys(s.Report.Certificates)) {
-		expiry := s.Report.Certificates[port]
-		at := expiry.UTC().Format(time.RFC3339)
+	ports, servers := map[int64][]string{}, map[int64][]string{}
+	for _, s := range f.Servers {
+		for port, expiry := range s.Report.Certificates {
+			at := expiry.Unix()
+			ports[at], servers[at] = append(ports[at], port), append(servers[at], s.Name)
+		}
+	}
+	distinct := func(names []string) []string { return slices.Compact(slices.Sorted(slices.Values(names))) }
+	for _, at := range slices.Sorted(maps.Keys(ports)) {
+		expiry, names := time.Unix(at, 0).UTC(), distinct(servers[at])
+		which := "the " + strings.Join(distinct(ports[at]), " and ") + " certificate of "
 		if expiry.Before(f.Taken) {
-			f.add(critical(certExpired, renew).on(s.Name), "the %s certificate of server %s expired at %s", port, s.Name, at)
+			f.add(critical(certExpired, renew).on(names...), "%s%s at %s",
+				which, subject(names, "expired", "expired"), expiry.Format(time.RFC3339))
 		} else if expiry.Sub(f.Taken) < expiryWarning {
-			f.add(warning(certExpiring, renew).on(s.Name), "the %s certificate of server %s expires at %s", port, s.Name, at)
+			f.add(warning(certExpiring, renew).on(names...), "%s%s at %s",
+				which, subject(names, "expires", "expires"), expiry.Format(time.RFC3339))
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 )
 
 // availability gives each server that takes no part in the cluster one reason. Servers with the same reason are one
@@ -116,17 +117,25 @@ func (f *findings) detail(s *Server) string {
 }
 
 // lossMin is the share of lost packets from which the Prometheus rule warns.
-const lossMin = 0.02
+const lossMin = 0.005
 
 func (f *findings) links() {
 	for _, link := range f.Links {
 		from, to := f.row("servers", link.From), f.row("servers", link.To)
-		if link.Loss >= lossMin && from.Text("health") == "Available" && to.Text("health") == "Available" {
+		if link.Loss >= lossMin && f.steady(link.From) && f.steady(link.To) {
 			remedy := "Check the path between them, and the UDP buffers of both."
-			f.add(warning(lossyLink, remedy).on(to.Text("name")), "%.0f%% of the packets from server %s to server %s are lost",
+			f.add(warning(lossyLink, remedy).on(to.Text("name")), "%.1f%% of the packets from server %s to server %s are lost",
 				100*link.Loss, from.Text("name"), to.Text("name"))
 		}
 	}
+}
+
+// steady reports whether a server is available and has run for long enough that what was sent while it was down no longer
+// counts as lost.
+func (f *findings) steady(id string) bool {
+	return f.row("servers", id).Text("health") == "Available" && !slices.ContainsFunc(f.Servers, func(s *Server) bool {
+		return s.ID == id && s.Report.Now.Sub(s.Report.Started) < time.Minute
+	})
 }
 
 func (f *findings) clusterPorts(servers []*Server) string {
@@ -154,13 +163,20 @@ func (f *findings) successor(old Row) Row {
 }
 
 func (f *findings) cameBackEmpty(s *Server) {
+	const text = "server %s came back with an empty data folder; its old id is %s"
+	if hosting, _ := f.row("servers", s.ID)["requestedHosting"].([]any); !slices.ContainsFunc(hosting, isUserDatabase) {
+		remedy := "Its replicas were replaced. Run `graticule decommission " + s.ID + "`."
+		f.add(warning(emptyFolder, remedy).on(s.Name), text, s.Name, s.ID)
+		return
+	}
 	remedy := "If its old volume still exists, stop it and attach that. Otherwise run "
 	if next := f.successor(f.row("servers", s.ID)); next.Text("state") == "Free" {
 		remedy += fmt.Sprintf("ENABLE SERVER '%s', then ", next.Text("serverId"))
 	}
-	f.add(critical(emptyFolder, remedy+"`graticule decommission "+s.ID+"`.").on(s.Name),
-		"server %s came back with an empty data folder; its old id is %s", s.Name, s.ID)
+	f.add(critical(emptyFolder, remedy+"`graticule decommission "+s.ID+"`.").on(s.Name), text, s.Name, s.ID)
 }
+
+func isUserDatabase(name any) bool { return name != system }
 
 // distrust blames the servers that see the fewest others, since both sides of a failed handshake report it.
 func (f *findings) distrust(servers []*Server) {
@@ -231,13 +247,15 @@ func (f *findings) addresses(s *Server) {
 }
 
 func (f *findings) membership() {
-	running := map[string]bool{}
+	running := map[string]bool{} // not from SHOW SERVERS, whose column is the version of Neo4j that a server stands in for
+	for _, s := range f.Servers {
+		running[s.Report.Version] = true
+	}
 	for _, row := range f.Tables["servers"] {
 		name := row.Text("name")
 		if row.Text("health") != "Available" {
 			continue
 		}
-		running[row.Text("version")] = true
 		switch row.Text("state") {
 		case "Free":
 			f.add(warning(idleServer, "Run ENABLE SERVER, or stop it and run DROP SERVER.").on(name),

@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { api, type Session } from "../api/console";
+import { api, type Session, type Transaction } from "../api/console";
 import { readRecords } from "../api/cypher";
 import { asApiError } from "../api/http";
 import { Cypher } from "../query/Cypher";
@@ -34,31 +34,72 @@ export function ActivityView({ session }: { session: Session }) {
 function Transactions({ database }: Props) {
   const running = usePoll(() => api.transactions({ database }), 2000, database);
   return (
-    <Card title="Running transactions">
-      <Listing of={running} empty={<Empty title="No transaction is running" />}>
-        {(items) => (
-          <Table columns={["Statement", "Status", "Elapsed", "Database", "User", "Server", "Action"]}>
-            {items.map((t) => (
-              <tr key={t.server + t.id}>
-                <td class="fill">
-                  <Cypher text={t.statement} />
-                  <small>{t.id}</small>
-                </td>
-                <td>
-                  <Badge tone={t.status === "Running" ? "good" : "warn"}>{t.status}</Badge>
-                </td>
-                <td>{duration(t.elapsedMillis)}</td>
-                <td>{t.database}</td>
-                <td>{t.user}</td>
-                <td>
-                  <Region name={t.region}>{t.server}</Region>
-                </td>
-                <TerminateCell server={t.server} id={t.id} onDone={running.refresh} />
-              </tr>
-            ))}
-          </Table>
-        )}
-      </Listing>
+    <>
+      <LockWaits transactions={running.data?.items ?? []} onDone={running.refresh} />
+      <Card title="Running transactions">
+        <Listing of={running} empty={<Empty title="No transaction is running" />}>
+          {(items) => (
+            <Table columns={["Statement", "Status", "Elapsed", "Database", "User", "Server", "Action"]}>
+              {items.map((t) => (
+                <tr key={t.server + t.id}>
+                  <td class="fill">
+                    <Cypher text={t.statement} />
+                    <small>{t.id}</small>
+                  </td>
+                  <td>
+                    <Badge tone={t.status === "Running" ? "good" : "warn"}>{t.status}</Badge>
+                  </td>
+                  <td>{duration(t.elapsedMillis)}</td>
+                  <td>{t.database}</td>
+                  <td>{t.user}</td>
+                  <td>
+                    <Region name={t.region}>{t.server}</Region>
+                  </td>
+                  <TerminateCell server={t.server} id={t.id} onDone={running.refresh} />
+                </tr>
+              ))}
+            </Table>
+          )}
+        </Listing>
+      </Card>
+    </>
+  );
+}
+
+/** Who waits for whom, the longest wait first. A holder that waits itself has a row of its own. */
+function LockWaits({ transactions, onDone }: { transactions: Transaction[]; onDone: () => void }) {
+  const waiting = transactions.filter((t) => t.blockedBy).sort((a, b) => b.waitMillis! - a.waitMillis!);
+  if (!waiting.length) return null;
+  return (
+    <Card title="Lock waits">
+      <Table columns={["Waiting", "For", "Holder of the lock", "Holder is", "Server", "End the holder"]}>
+        {waiting.map((t) => {
+          const holder = transactions.find((other) => other.server === t.server && other.id === t.blockedBy);
+          return (
+            <tr key={t.server + t.id}>
+              <td class="half">
+                <Cypher text={t.statement} />
+                <small>
+                  {t.id} of {t.user}
+                </small>
+              </td>
+              <td>{duration(t.waitMillis ?? 0)}</td>
+              <td class="half">
+                {holder && <Cypher text={holder.statement} />}
+                <small>
+                  {t.blockedBy}
+                  {holder && ` of ${holder.user}, open for ${duration(holder.elapsedMillis)}`}
+                </small>
+              </td>
+              <td>{holder && <Badge tone="warn">{holder.blockedBy ? "Waiting too" : holder.status}</Badge>}</td>
+              <td>
+                <Region name={t.region}>{t.server}</Region>
+              </td>
+              <TerminateCell key={t.blockedBy} server={t.server} id={t.blockedBy!} onDone={onDone} />
+            </tr>
+          );
+        })}
+      </Table>
     </Card>
   );
 }

@@ -13,6 +13,8 @@ export interface Session {
   composites: Record<string, string[]>;
   /** Empty without the SHOW SERVERS privilege. */
   servers: Server[];
+  mayDiagnose: boolean;
+  mayShowIndexes?: string[];
 }
 
 export interface Server {
@@ -24,6 +26,7 @@ export interface Server {
   alive: boolean;
   bolt: string;
   url: string;
+  version: string;
 }
 
 /** Between two servers, by id. */
@@ -31,6 +34,34 @@ export interface RoundTrip {
   from: string;
   to: string;
   millis: number;
+  // Servers up to 0.3.0 lack the rest.
+  loss?: number;
+  sentBytesPerSecond?: number;
+  receivedBytesPerSecond?: number;
+  connections?: number;
+  cause?: string;
+  detail?: string;
+}
+
+/** The recent figures of a server, or of one of its databases. */
+export interface History extends Origin {
+  /** In seconds. Each series has a value for each. */
+  times: number[];
+  series: Record<string, (number | null)[]>;
+  incomplete?: boolean;
+  started?: string;
+  processors?: number;
+}
+
+export interface Problem {
+  /** The anchor of its section in docs/troubleshooting.md. */
+  kind: string;
+  severity: "critical" | "warning";
+  text: string;
+  remedy: string;
+  servers?: string[];
+  databases?: string[];
+  consequences?: Problem[];
 }
 
 export interface Origin {
@@ -65,6 +96,9 @@ export interface Transaction extends Origin {
   statement: string;
   status: string;
   elapsedMillis: number;
+  /** The id of a transaction on the same server. */
+  blockedBy?: string;
+  waitMillis?: number;
 }
 
 export interface StatementStats {
@@ -98,6 +132,8 @@ export const api = {
   statements: (filter: Filter) => gather<StatementStats>("statements", filter),
   transactions: (filter: Filter) => gather<Transaction>("transactions", filter),
   roundTrips: () => gather<RoundTrip>("round-trips"),
+  history: (filter: Filter) => gather<History>("history", filter),
+  problems: () => gather<Problem>("problems"),
   async terminate(server: string, id: string) {
     const path = `/console/api/terminate?${new URLSearchParams({ server, id })}`;
     const { body } = await request<{ terminated: boolean }>(path, { body: "{}" });

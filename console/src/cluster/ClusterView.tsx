@@ -1,13 +1,15 @@
 import { useState } from "preact/hooks";
 import { api, type Session } from "../api/console";
-import { clock, distinct, duration, plural, regionName } from "../ui/format";
+import { Problems } from "../problems/Problems";
+import { distinct, duration, plural, regionName } from "../ui/format";
 import { usePoll } from "../ui/hooks";
 import { Badge, Card, Empty, Listing, named, Notice, Region, Select, Stat, Table } from "../ui/widgets";
 import { Archives } from "./Archives";
 import { Constituents, constituentsOf, Health, isComposite } from "./Composite";
+import { Events } from "./Events";
+import { databasePage } from "./Replicas";
 import {
   isStandby,
-  loadEvents,
   loadReplicas,
   loadSurvivability,
   roundTrip,
@@ -17,8 +19,6 @@ import {
   type Survivability,
 } from "./state";
 import { Topology } from "./Topology";
-
-const EVENTS_SHOWN = 200;
 
 export function ClusterView({ session }: { session: Session }) {
   const [database, setDatabase] = useState(session.home);
@@ -42,6 +42,7 @@ export function ClusterView({ session }: { session: Session }) {
         )}
       </header>
       {!privileged && <Notice tone="plain">Regions and servers need the SHOW SERVERS privilege.</Notice>}
+      {session.mayDiagnose && <Problems session={session} />}
       <Listing of={replicas} empty={<Empty title="No databases" />}>
         {(all) => {
           const databases = Map.groupBy(all, (r) => r.name);
@@ -67,7 +68,7 @@ export function ClusterView({ session }: { session: Session }) {
                 privileged && <Overview {...about(database)} />
               )}
               <Card title="Databases">
-                <Table columns={["Name", "Status", "Leader", "Primaries", "Secondaries", "Survives"]}>
+                <Table columns={["Name", "Status", "Leader", "Primaries", "Secondaries", "Survives", "History"]}>
                   {[...databases.keys()].map((name) => (
                     <DatabaseRow key={name} {...about(name)} onSelect={() => setDatabase(name)} />
                   ))}
@@ -151,6 +152,7 @@ function DatabaseRow({ onSelect, ...placement }: DatabaseProps & { onSelect: () 
       ) : (
         <Placement {...placement} />
       )}
+      <td>{!isComposite(replicas) && <a href={databasePage(name)}>Charts</a>}</td>
     </tr>
   );
 }
@@ -184,33 +186,6 @@ function Placement({ servers, replicas, survival }: DatabaseProps) {
         <small>{survival?.reason}</small>
       </td>
     </>
-  );
-}
-
-function Events() {
-  const events = usePoll(loadEvents, 2000);
-  return (
-    <Card title="Events">
-      <Listing of={events} empty={<Empty title="No events yet" />}>
-        {(items) => (
-          <Table columns={["Time", "Event", "Database", "Message"]}>
-            {items
-              .toSorted((a, b) => Date.parse(b.time) - Date.parse(a.time))
-              .slice(0, EVENTS_SHOWN)
-              .map((event, i) => (
-                <tr key={i}>
-                  <td class="muted">{clock(event.time)}</td>
-                  <td>
-                    <Badge>{event.kind}</Badge>
-                  </td>
-                  <td>{event.database}</td>
-                  <td class="wrap">{event.message}</td>
-                </tr>
-              ))}
-          </Table>
-        )}
-      </Listing>
-    </Card>
   );
 }
 

@@ -94,7 +94,9 @@ function ServerTile({ server, replica, delays }: { server: Server; replica?: Rep
       <Icon size={20} />
       <div class="grow">
         <div class="row">
-          <strong class="grow">{server.name}</strong>
+          <strong class="grow">
+            <a href={`#/server/${server.id}`}>{server.name}</a>
+          </strong>
           {server.state !== "Enabled" && <Badge tone="warn">{server.state}</Badge>}
           <RoleBadge server={server} replica={replica} />
         </div>

@@ -86,7 +86,7 @@ export const isStuck = (replica: Replica) => replica.statusMessage.includes("not
 export function roundTrip(servers: Server[], from: string, to: string): number | undefined {
   const live = (region: string) => servers.filter((s) => s.alive && s.region === region);
   const samples = live(from).flatMap((a) =>
-    live(to).flatMap((b) => a.roundTrips.find((t) => t.to === b.id)?.millis ?? []),
+    live(to).flatMap((b) => a.roundTrips.find((t) => t.to === b.id && t.millis > 0)?.millis ?? []),
   );
   return samples.length ? Math.min(...samples) : undefined;
 }

@@ -22,6 +22,8 @@ export interface Run extends Statement {
   result?: Result;
   /** The outcome of a command such as :use. */
   message?: string;
+  /** The tables of :schema. */
+  listings?: { title: string; result: Result }[];
   error?: ApiError;
 }
 
@@ -49,6 +51,13 @@ export function Frame({ run, composite, onEdit, onRerun, onClose }: Props) {
         <IconButton icon={X} label="Close" onClick={onClose} />
       </header>
       {result && <Output database={run.database} composite={composite} result={result} />}
+      {message &&
+        run.listings?.map(({ title, result: { data } }) => (
+          <section key={title} aria-label={`${title} of ${run.database}`}>
+            <h3 class="toolbar">{data.values.length ? title : `No ${title.toLowerCase()}`}</h3>
+            {data.values.length > 0 && <TableResult fields={data.fields} rows={data.values} />}
+          </section>
+        ))}
       {error && (run.abort.signal.aborted ? <Notice>Cancelled.</Notice> : <Failure error={error} />)}
       {message ? (
         <pre class="message" role="status">

@@ -4,11 +4,11 @@ import { readValues } from "../api/cypher";
 import { asApiError } from "../api/http";
 import { literal } from "../api/values";
 import { labelColor } from "../ui/colors";
-import { count, plural, shorten } from "../ui/format";
-import { usePoll } from "../ui/hooks";
-import { Facts, IconButton, Notice } from "../ui/widgets";
+import { count, distinct, plural, shorten } from "../ui/format";
+import { usePoll, useStored } from "../ui/hooks";
+import { Facts, IconButton, named, Notice, Select } from "../ui/widgets";
 import { GraphCanvas } from "./graphCanvas";
-import { LINK_LIMIT, type Entity, type GraphModel, type Link, type Vertex } from "./graphModel";
+import { LINK_LIMIT, type Captions, type Entity, type GraphModel, type Link, type Vertex } from "./graphModel";
 
 const EXPAND_LIMIT = 100;
 const NEIGHBOURS = `MATCH (n)-[r]-(m) WHERE elementId(n) = $id AND NOT elementId(r) IN $known
@@ -38,6 +38,7 @@ export function GraphResult({ database, composite, model }: Props) {
   const canvas = useRef<GraphCanvas>(null);
   const [selected, setSelected] = useState<Vertex | Link>();
   const [expansion, setExpansion] = useState<{ node: Vertex; message: string }>();
+  const [captions, setCaptions] = useStored<[string, string][]>("captions", []);
   const node = selected && "caption" in selected ? selected : undefined;
 
   function expand(node: Vertex) {
@@ -88,7 +89,8 @@ export function GraphResult({ database, composite, model }: Props) {
       canvas.current = null;
     };
   }, [model]);
-  useEffect(() => canvas.current?.select(selected), [selected]);
+  useEffect(() => model.setCaptions(new Map(captions)), [model, captions]);
+  useEffect(() => canvas.current?.select(selected), [selected, captions]); // which also redraws
 
   const nodes = plural(model.nodes.size, "node"),
     links = plural(model.links.size, "relationship");
@@ -132,12 +134,43 @@ export function GraphResult({ database, composite, model }: Props) {
             <>
               <Legend title={nodes} entities={[...model.nodes.values()]} colored />
               <Legend title={links} entities={[...model.links.values()]} />
+              <CaptionChoice model={model} captions={new Map(captions)} onChange={(next) => setCaptions([...next])} />
               <small>Click or use ← → to inspect. Double-click or press Enter to expand.</small>
             </>
           )}
         </aside>
       </div>
     </>
+  );
+}
+
+interface CaptionProps {
+  model: GraphModel;
+  captions: Captions;
+  onChange: (captions: Captions) => void;
+}
+
+function CaptionChoice({ model, captions, onChange }: CaptionProps) {
+  const nodes = [...model.nodes.values()];
+  const keysOf = (label: string) =>
+    distinct(nodes.filter((node) => node.names.includes(label)).flatMap((node) => Object.keys(node.properties)));
+  const [open, setOpen] = useState(false);
+  return (
+    <details class="captions" onToggle={(e) => setOpen(e.currentTarget.open)}>
+      <summary>Captions</summary>
+      {open &&
+        distinct(nodes.flatMap((node) => node.names)).map((label) => (
+          <div key={label} class="row">
+            <span class="grow">{label}</span>
+            <Select
+              label={`Caption of ${label}`}
+              value={captions.get(label) ?? ""}
+              options={[["", "Automatic"], ...named(keysOf(label))]}
+              onChange={(key) => onChange(new Map(captions).set(label, key))}
+            />
+          </div>
+        ))}
+    </details>
   );
 }
 

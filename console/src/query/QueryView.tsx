@@ -1,5 +1,5 @@
-import { Braces, Play } from "lucide-preact";
-import { useRef, useState } from "preact/hooks";
+import { Braces, Play, Star } from "lucide-preact";
+import { useEffect, useRef, useState } from "preact/hooks";
 import type { Session } from "../api/console";
 import { execute, randomHex, readValues } from "../api/cypher";
 import { asApiError } from "../api/http";
@@ -10,7 +10,8 @@ import { isCommand, parseCommand } from "./commands";
 import { Editor, type Problem } from "./Editor";
 import { Frame, type Run } from "./Frame";
 import { describeParameters, evaluateParameters, parseParameters } from "./parameters";
-import { loadSchema } from "./schema";
+import { mayKeep, useSaved } from "./Saved";
+import { loadCounts, loadIndexes, loadSchema, SCHEMA_LISTINGS } from "./schema";
 import { Sidebar } from "./Sidebar";
 import { errorPosition, splitStatements } from "./syntax";
 import { Welcome } from "./Welcome";
@@ -35,7 +36,7 @@ function useHistory(user: string) {
     clear: () => store([]),
     add(script: string) {
       cursor.current.index = -1;
-      if (/password|secret|credential/i.test(script) || script.length > 20_000) return;
+      if (!mayKeep(script)) return;
       store([script, ...entries.filter((entry) => entry !== script)].slice(0, HISTORY_KEPT));
     },
     recall(step: number, shown: string): string {
@@ -59,6 +60,12 @@ export function QueryView({ session, onSystemUpdate }: { session: Session; onSys
   const history = useHistory(session.user);
   const constituents = Object.hasOwn(session.composites, database) ? session.composites[database] : undefined;
   const schema = usePoll(() => loadSchema(database, !!constituents), 0, database);
+  const graph = !constituents && database !== "system" && schema.data;
+  const counts = usePoll(async () => (graph ? loadCounts(database, graph) : undefined), 0, database);
+  const listsIndexes = graph && session.mayShowIndexes?.includes(database);
+  const indexes = usePoll(async () => (listsIndexes ? loadIndexes(database) : undefined), 0, database);
+  useEffect(() => [counts, indexes].forEach((polled) => polled.refresh()), [graph]);
+  const saved = useSaved(session.user);
   const entered = parseParameters(parameterText);
   const parameters = { ...entered, ...assigned };
   const names = entered && Object.keys(parameters);
@@ -67,7 +74,8 @@ export function QueryView({ session, onSystemUpdate }: { session: Session; onSys
   async function inFrame(text: string, scope: Scope, remaining: number, work: (run: Run) => Promise<Partial<Run>>) {
     const run: Run = { ...scope, text, remaining, traceId: randomHex(16), abort: new AbortController() };
     setRuns((all) => [run, ...all].filter((r, i) => i < FRAMES_KEPT || isRunning(r)));
-    const done: Run = { ...run, ...(await work(run).catch((error) => ({ error: asApiError(error) }))) };
+    const outcome = await work(run).catch((error) => ({ error: asApiError(error) }));
+    const done: Run = { ...run, ...outcome };
     setRuns((all) => all.map((r) => (r === run ? done : r)));
     return done;
   }
@@ -79,6 +87,10 @@ export function QueryView({ session, onSystemUpdate }: { session: Session; onSys
       case "clear": // running statements keep their frames, where they can be cancelled
         setRuns((all) => all.filter((r) => r !== run && isRunning(r)));
         return "Cleared.";
+      case "schema":
+        for (const [title, text] of Object.entries(SCHEMA_LISTINGS))
+          (run.listings ??= []).push({ title, result: await execute({ ...run, text }, run.abort.signal) });
+        return `The schema of ${run.database}.`;
       case "use": {
         const name = command.database ?? session.home;
         if (name !== "system") await readValues(name, "RETURN 1", {});
@@ -174,6 +186,15 @@ export function QueryView({ session, onSystemUpdate }: { session: Session; onSys
               <Braces size={15} />
               Parameters{names?.length ? ` (${names.length})` : ""}
             </button>
+            <button
+              class="quiet"
+              disabled={!script.trim() || !mayKeep(script) || saved.scripts.includes(script)}
+              title={mayKeep(script) ? "A first line // like this is its name" : "It is too long or may hold a secret"}
+              onClick={() => saved.add(script)}
+            >
+              <Star size={15} />
+              Save
+            </button>
             <span class="grow" />
             <small class="wide-only">
               {MODIFIER}+Enter to run · {MODIFIER}+↑ for history
@@ -199,6 +220,9 @@ export function QueryView({ session, onSystemUpdate }: { session: Session; onSys
       <Sidebar
         constituents={constituents}
         schema={schema}
+        counts={counts.data}
+        indexes={indexes.data}
+        saved={saved}
         history={history.entries}
         onRun={loadAndRun}
         onRecall={setScript}

@@ -2,23 +2,28 @@ import { RefreshCw, Trash2 } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { identifier } from "../api/values";
 import { labelColor } from "../ui/colors";
-import { shorten } from "../ui/format";
+import { count, plural, shorten } from "../ui/format";
 import type { Polled } from "../ui/hooks";
-import { IconButton, Notice } from "../ui/widgets";
+import { Badge, IconButton, Notice } from "../ui/widgets";
 import { Cypher } from "./Cypher";
-import type { Named, Schema } from "./schema";
+import { Saved, type SavedScripts } from "./Saved";
+import type { Counts, Index, Named, Schema } from "./schema";
 
 interface Props {
   schema: Polled<Schema>;
   /** Set for a composite database. */
   constituents?: string[];
+  counts?: Counts;
+  indexes?: Index[];
+  saved: SavedScripts;
   history: string[];
   onRun: (statement: string) => void;
   onRecall: (statement: string) => void;
   onClearHistory: () => void;
 }
 
-export function Sidebar({ schema, constituents, history, onRun, onRecall, onClearHistory }: Props) {
+export function Sidebar(props: Props) {
+  const { schema, constituents, counts, indexes, saved, history, onRun, onRecall, onClearHistory } = props;
   return (
     <aside class="sidebar">
       <header class="row">
@@ -34,20 +39,32 @@ export function Sidebar({ schema, constituents, history, onRun, onRecall, onClea
         />
       ) : (
         <>
+          {counts && (
+            <small role="status">
+              {plural(counts.nodes, "node")}, {plural(counts.relationships, "relationship")}
+            </small>
+          )}
           <Names
             title="Labels"
             names={schema.data?.labels}
+            counts={counts?.labels}
             colored
             onPick={(label) => onRun(`MATCH (n:${label}) RETURN n LIMIT 100`)}
           />
           <Names
             title="Relationship types"
             names={schema.data?.types}
+            counts={counts?.types}
             onPick={(type) => onRun(`MATCH p = ()-[:${type}]->() RETURN p LIMIT 100`)}
           />
           <Names title="Property keys" names={schema.data?.keys} onPick={(key) => onRun(valuesOf(key))} />
+          {indexes && <Indexes indexes={indexes} onPick={() => onRun(":schema")} />}
         </>
       )}
+      <header class="row">
+        <h2>Saved</h2>
+      </header>
+      <Saved saved={saved} onRecall={onRecall} />
       <header class="row">
         <h2 class="grow">History</h2>
         <IconButton icon={Trash2} label="Clear the history" onClick={onClearHistory} />
@@ -64,6 +81,26 @@ export function Sidebar({ schema, constituents, history, onRun, onRecall, onClea
   );
 }
 
+function Indexes({ indexes, onPick }: { indexes: Index[]; onPick: () => void }) {
+  const own = indexes.filter((index) => index.type !== "LOOKUP");
+  return (
+    <section aria-label="Indexes">
+      <h3>Indexes</h3>
+      <div class="chips">
+        {own.map(({ name, type, state, populationPercent, labelsOrTypes, properties }) => (
+          <button key={name} class="chip" title={`${name}: ${type.toLowerCase()} index`} onClick={onPick}>
+            {labelsOrTypes?.join("|")}({properties?.join(", ")})
+            {state !== "ONLINE" && (
+              <Badge tone="warn">{state === "POPULATING" ? `${Math.floor(populationPercent)}%` : state}</Badge>
+            )}
+          </button>
+        ))}
+        {!own.length && <small>None</small>}
+      </div>
+    </section>
+  );
+}
+
 const valuesOf = (key: string) =>
   ["(x)", "()-[x]->()"]
     .map((pattern) => `MATCH ${pattern} WHERE x.${key} IS NOT NULL RETURN x.${key} AS value LIMIT 25`)
@@ -72,11 +109,12 @@ const valuesOf = (key: string) =>
 interface NamesProps {
   title: string;
   names?: Named[];
+  counts?: Map<string, number>;
   colored?: boolean;
   onPick: (quoted: string) => void;
 }
 
-function Names({ title, names, colored, onPick }: NamesProps) {
+function Names({ title, names, counts, colored, onPick }: NamesProps) {
   const [limit, setLimit] = useState(40);
   return (
     <section aria-label={title}>
@@ -87,9 +125,11 @@ function Names({ title, names, colored, onPick }: NamesProps) {
             key={name}
             class={colored ? "chip label" : "chip"}
             style={colored ? { background: labelColor(name) } : {}}
+            aria-label={name}
             onClick={() => onPick(identifier(name))}
           >
             {name}
+            {counts?.has(name) && <span class="tally">{count(counts.get(name)!)}</span>}
           </button>
         ))}
         {names && names.length > limit && (

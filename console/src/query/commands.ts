@@ -4,6 +4,7 @@ import { ApiError } from "../api/http";
 
 export type Command =
   | { kind: "clear" }
+  | { kind: "schema" }
   | { kind: "use"; database?: string }
   | { kind: "listParameters" }
   /** The expression is a Cypher map. Its entries are added to the parameters, or replace them all. */
@@ -37,12 +38,17 @@ export function parseCommand(text: string): Command {
   switch (name.toLowerCase()) {
     case "clear":
       return { kind: "clear" };
+    case "schema":
+      return { kind: "schema" };
     case "use":
       return { kind: "use", database: unquoted(argument).toLowerCase() || undefined };
     case "param":
     case "params":
       return parameterCommand(argument, name.length > "param".length);
     default:
-      throw new ApiError("Unknown command", `The console has no :${name}. It knows :use, :param, :params and :clear.`);
+      throw new ApiError(
+        "Unknown command",
+        `The console has no :${name}. It knows :use, :param, :params, :schema and :clear.`,
+      );
   }
 }

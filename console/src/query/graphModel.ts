@@ -24,7 +24,12 @@ export interface Link extends Entity {
   curvature: number;
 }
 
-function captionOf({ _properties: properties, _labels: labels }: GraphNode): string {
+/** The property key that the user has chosen for each label. */
+export type Captions = Map<string, string>;
+
+function captionOf(labels: string[], properties: Properties, captions: Captions): string {
+  const chosen = labels.map((label) => captions.get(label)).find((key) => key && Object.hasOwn(properties, key));
+  if (chosen) return text(properties[chosen]!);
   const all = Object.values(properties);
   const value = properties.name ?? properties.title ?? all.find((v) => v.$type === "String") ?? all[0];
   return value ? text(value) : (labels[0] ?? "");
@@ -35,6 +40,7 @@ export class GraphModel {
   readonly nodes = new Map<string, Vertex>();
   readonly links = new Map<string, Link>();
   truncated = false;
+  private captions: Captions = new Map();
 
   constructor(rows: Value[][]) {
     this.add(rows);
@@ -54,6 +60,11 @@ export class GraphModel {
     this.spreadParallelLinks();
   }
 
+  setCaptions(captions: Captions) {
+    this.captions = captions;
+    for (const node of this.nodes.values()) node.caption = captionOf(node.names, node.properties, captions);
+  }
+
   private hasRoom(size: number, limit: number) {
     this.truncated ||= size >= limit;
     return size < limit;
@@ -68,7 +79,7 @@ export class GraphModel {
       id,
       names: node._labels,
       properties: node._properties,
-      caption: captionOf(node),
+      caption: captionOf(node._labels, node._properties, this.captions),
       ...position,
     });
   }

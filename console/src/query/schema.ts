@@ -1,5 +1,6 @@
 import { readRecords } from "../api/cypher";
 import { asApiError } from "../api/http";
+import { identifier } from "../api/values";
 
 export interface Named {
   name: string;
@@ -29,3 +30,46 @@ export async function loadSchema(database: string, composite: boolean): Promise<
   ]);
   return { labels, types, keys, procedures, functions };
 }
+
+export interface Index {
+  name: string;
+  type: string;
+  state: string;
+  populationPercent: number;
+  labelsOrTypes: string[] | null;
+  properties: string[] | null;
+}
+
+export const loadIndexes = (database: string) =>
+  readRecords<Index>(database, "SHOW INDEXES YIELD name, type, state, populationPercent, labelsOrTypes, properties");
+
+/** Counting costs a scan for a user who may not see all of the graph, so only the first names are counted. */
+const COUNTED = 100;
+
+export interface Counts {
+  nodes: number;
+  relationships: number;
+  labels: Map<string, number>;
+  types: Map<string, number>;
+}
+
+export async function loadCounts(database: string, schema: Schema): Promise<Counts> {
+  const [labels, types] = [schema.labels, schema.types].map((names) => names.slice(0, COUNTED).map((n) => n.name));
+  const patterns = [
+    "(x)",
+    "()-[x]->()",
+    ...labels!.map((label) => `(x:${identifier(label)})`),
+    ...types!.map((type) => `()-[x:${identifier(type)}]->()`),
+  ];
+  const statement = patterns.map((p, i) => `MATCH ${p} WITH count(x) AS n RETURN ${i} AS i, n`).join(" UNION ALL ");
+  const rows = await readRecords<{ i: number; n: number }>(database, statement);
+  const counts = rows.sort((a, b) => a.i - b.i).map((row) => row.n);
+  const take = (names: string[]) => new Map(names.map((name) => [name, counts.shift()!]));
+  return { nodes: counts.shift()!, relationships: counts.shift()!, labels: take(labels!), types: take(types!) };
+}
+
+/** The statements of :schema, by the title of their table. */
+export const SCHEMA_LISTINGS = {
+  Indexes: "SHOW INDEXES YIELD name, type, entityType, labelsOrTypes, properties, state, populationPercent",
+  Constraints: "SHOW CONSTRAINTS YIELD name, type, entityType, labelsOrTypes, properties",
+};

@@ -8,6 +8,10 @@ function palette(colors: string[]) {
   };
 }
 
+export const lineColors = ["#5b6cf0", "#e08a1e", "#d6569b", "#14a697", "#8f62e0", "#3b9fdc", "#86a324", "#a9744f"];
+
+export const serverColor = palette(lineColors);
+
 export const regionColor = palette([
   "#e08a1e",
   "#5b6cf0",

@@ -7,6 +7,19 @@ export function duration(ms: number): string {
   return `${Math.floor(ms / 60_000)} min ${Math.floor(ms / 1000) % 60} s`;
 }
 
+/** A long time in its two largest units. */
+export function age(ms: number): string {
+  const minutes = Math.floor(Math.max(ms, 0) / 60_000),
+    hours = Math.floor(minutes / 60);
+  if (hours >= 24) return `${Math.floor(hours / 24)} d ${hours % 24} h`;
+  return hours ? `${hours} h ${minutes % 60} min` : `${minutes} min`;
+}
+
+export function bytes(n: number): string {
+  const power = Math.max(0, Math.min(4, Math.floor(Math.log10(n) / 3)));
+  return `${Number((n / 1000 ** power).toPrecision(3))} ${["B", "kB", "MB", "GB", "TB"][power]}`;
+}
+
 export const count = (n: number) => n.toLocaleString("en");
 
 export const plural = (n: number, one: string, many = one + "s") => `${count(n)} ${n === 1 ? one : many}`;

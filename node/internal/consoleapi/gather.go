@@ -103,6 +103,9 @@ func ask[T any](ctx context.Context, s *Service, server *catalog.Server, q quest
 	if state, _ := s.Catalog.State(); q.Principal != nil && state.Level() < replication.Level3 {
 		return out, state.Require(replication.Level3, "asking other servers for a user of OIDC or LDAP")
 	}
+	if state, _ := s.Catalog.State(); (q.Kind == "history" || q.Kind == "facts") && state.Level() < replication.Level4 {
+		return out, state.Require(replication.Level4, "asking other servers for their history and problems")
+	}
 	payload, err := json.Marshal(q)
 	if err != nil {
 		return out, fmt.Errorf("encode the question: %w", err)

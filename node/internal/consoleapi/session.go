@@ -19,19 +19,24 @@ type sessionInfo struct {
 	Databases []string     `json:"databases"`
 	Servers   []serverInfo `json:"servers"`
 
+	// The console asks for nothing that would be refused, which the security log would record.
+	MayDiagnose bool     `json:"mayDiagnose"`
+	MayIndexes  []string `json:"mayShowIndexes,omitempty"` // on these databases
+
 	// Composites has the constituents that the user may enter, for those of Databases that are composite.
 	Composites map[string][]string `json:"composites"`
 }
 
 type serverInfo struct {
-	ID     string `json:"id"`
-	Name   string `json:"name"`
-	Region string `json:"region"`
-	Zone   string `json:"zone"`
-	State  string `json:"state"`
-	Alive  bool   `json:"alive"`
-	Bolt   string `json:"bolt"`
-	URL    string `json:"url"`
+	ID      string `json:"id"`
+	Name    string `json:"name"`
+	Region  string `json:"region"`
+	Zone    string `json:"zone"`
+	State   string `json:"state"`
+	Alive   bool   `json:"alive"`
+	Bolt    string `json:"bolt"`
+	URL     string `json:"url"`
+	Version string `json:"version"`
 }
 
 // Session describes the user and what they may see of the cluster. It asks no other server, so it works in a partition.
@@ -45,6 +50,9 @@ func (s *Service) Session(_ *http.Request, g *auth.Grants) (any, error) {
 	for _, d := range state.Sorted() {
 		if g.Enter(d) == nil {
 			info.Databases = append(info.Databases, d.Name)
+			if g.Set == nil || g.Set.Database("show_index", d.Name, d.ID == g.Home) {
+				info.MayIndexes = append(info.MayIndexes, d.Name)
+			}
 		}
 	}
 	info.Composites = visibleComposites(state, g)
@@ -55,6 +63,7 @@ func (s *Service) Session(_ *http.Request, g *auth.Grants) (any, error) {
 	if home := state.Resolve(cmp.Or(user.Home, state.Default)); home != nil && g.Enter(home) == nil {
 		info.Home = home.Name
 	}
+	info.MayDiagnose = g.DBMS("server_management") == nil
 	if g.DBMS("show_server") == nil {
 		info.Servers = s.describeServers(state.Roster())
 	}
@@ -82,7 +91,7 @@ func (s *Service) describeServers(roster []*catalog.Server) []serverInfo {
 	for i, server := range roster {
 		out[i] = serverInfo{
 			ID: server.ID, Name: server.Name, Region: server.Region, Zone: server.Zone, State: server.State,
-			Alive: s.alive(server.ID), Bolt: server.Bolt, URL: "http://" + server.HTTP,
+			Alive: s.alive(server.ID), Bolt: server.Bolt, URL: "http://" + server.HTTP, Version: server.Version,
 		}
 		if server.HTTPS != "" {
 			out[i].URL = "https://" + server.HTTPS

@@ -18,7 +18,7 @@ func names(database string) []string {
 		return shared
 	}
 	return append(shared, "failures", "transactions", "connections", "cpu", "memory", "transactionMemory", "diskFree",
-		"syncP50", "syncP99", "pageCache", "pageCacheLimit", "pageCacheMisses")
+		"syncP50", "syncP99", "pageCache", "pageCacheLimit", "pageCacheMisses", "clockSkew")
 }
 
 // rest returns the value of a series while nothing happens.
@@ -46,6 +46,7 @@ func read(families []*dto.MetricFamily) *reading {
 		"process_resident_memory_bytes": "memory", "go_memstats_sys_bytes": "reserved",
 		"graticule_replication_lag_seconds": "lagSeconds", "graticule_replication_lag_entries": "lagEntries",
 		"graticule_applied_index": "applied", "graticule_committed_index": "committed",
+		"graticule_clock_skew_seconds": "clockSkew",
 	}
 	counters := map[string]string{
 		"process_cpu_seconds_total": "cpu", "graticule_failures_total": "failures",
@@ -103,7 +104,7 @@ func derive(before, after *reading, elapsed time.Duration) map[key]float64 {
 				point[key{"", "memory"}] = v
 			}
 		default:
-			worst(k.database, k.name, v)
+			worst(k.database, k.name, math.Abs(v))
 		}
 	}
 	for k, v := range after.counters {

@@ -2,6 +2,7 @@ package timeseries
 
 import (
 	"context"
+	"encoding/json"
 	"math"
 	"strconv"
 	"sync"
@@ -141,4 +142,19 @@ func (values Values) MarshalJSON() ([]byte, error) {
 		}
 	}
 	return append(text, ']'), nil
+}
+
+// UnmarshalJSON reads what another server has marshaled. By default a null would become 0.
+func (values *Values) UnmarshalJSON(text []byte) error {
+	var numbers []*float32
+	if err := json.Unmarshal(text, &numbers); err != nil {
+		return err
+	}
+	*values = make(Values, len(numbers))
+	for i, n := range numbers {
+		if (*values)[i] = float32(math.NaN()); n != nil {
+			(*values)[i] = *n
+		}
+	}
+	return nil
 }

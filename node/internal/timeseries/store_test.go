@@ -91,3 +91,14 @@ func TestTheBudgetHoldsWithAThousandDatabases(t *testing.T) {
 		}
 	}
 }
+
+func TestGapsSurviveTheWayToAnotherServer(t *testing.T) {
+	const sent = "[0,null,1.5e+09]"
+	var values Values
+	if err := json.Unmarshal([]byte(sent), &values); err != nil {
+		t.Fatal(err)
+	}
+	if got, _ := json.Marshal(values); string(got) != sent {
+		t.Errorf("got %s", got)
+	}
+}
