@@ -103,8 +103,8 @@ def cluster(tmp_path: Path) -> Iterator[Cluster]:
     run("nft", "flush", "ruleset")
 
 
-def drop_udp(server: Server, condition: str = "") -> None:
-    rules = "".join(f"ip {end} {server.host} meta l4proto udp {condition} drop; " for end in ("saddr", "daddr"))
+def drop_udp(server: Server) -> None:
+    rules = "".join(f"ip {end} {server.host} meta l4proto udp drop; " for end in ("saddr", "daddr"))
     run("nft", f"table ip fault {{ chain input {{ type filter hook input priority 0; {rules} }}; }}")
 
 
