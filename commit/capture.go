@@ -36,9 +36,7 @@ func (d *Door) SetCapture(ctx context.Context, setting graphstore.CaptureSetting
 		d.mu.Unlock()
 		return 0, err
 	}
-	env := replication.Envelope{
-		Kind: replication.KindCapture, Term: d.term, Time: d.now().UnixNano(), Payload: setting.Append(nil),
-	}
+	env := d.Envelope(replication.KindCapture, d.term, setting.Append(nil))
 	pending := d.group.Propose(env.Append(nil))
 	if setting.Mode != graphstore.CaptureOff {
 		d.proposedCapture = max(d.proposedCapture, setting.Version)

@@ -34,6 +34,9 @@ type Door struct {
 	now    func() time.Time
 	traces *telemetry.Telemetry // may be nil
 
+	wall  func() time.Time
+	level func() replication.FormatLevel // may be nil
+
 	wantedCapture func() graphstore.CaptureSetting // may be nil
 
 	mu       sync.Mutex
@@ -44,6 +47,7 @@ type Door struct {
 	fenced   map[graphstore.CommitID]struct{}
 	stamp    int64 // the time of the newest proposal
 
+	pausedUntil  time.Time
 	queue        queue
 	lastProposal chan struct{} // closed when the newest proposal has its outcome
 
@@ -53,7 +57,7 @@ type Door struct {
 // NewDoor makes the door of a database whose log is group and whose state is
 // store; traces may be nil.
 func NewDoor(group *consensus.Group, store *graphstore.Store, now func() time.Time, traces *telemetry.Telemetry) *Door {
-	return &Door{group: group, store: store, now: now, traces: traces}
+	return &Door{group: group, store: store, now: now, wall: now, traces: traces}
 }
 
 // Applied is where a commit landed.
@@ -93,7 +97,7 @@ type proposal struct {
 }
 
 func (d *Door) admit(ctx context.Context, c *graphstore.Commit) (p proposal, err error) {
-	const envelopeMax = 48
+	const envelopeMax = 56
 	entry := headroom.AllocateNow(envelopeMax + c.PayloadSize())[:0] // may collect garbage, so before the mutex
 	_, validate := d.traces.Start(ctx, "tx.validate")
 	d.mu.Lock()
@@ -104,7 +108,8 @@ func (d *Door) admit(ctx context.Context, c *graphstore.Commit) (p proposal, err
 		return p, err
 	}
 	ctx, p.span = d.traces.Start(ctx, "raft.propose")
-	env := replication.Envelope{Kind: replication.KindChangeset, Term: d.term, Time: d.stampLocked()}
+	env := d.Envelope(replication.KindChangeset, d.term, nil)
+	env.Time = d.stampLocked(env.Time)
 	env.TraceID, env.SpanID = telemetry.Carried(ctx)
 	p.pending = d.group.Propose(c.AppendPayload(env.Append(entry)))
 	d.inFlight[c.ID] = struct{}{}
@@ -117,8 +122,8 @@ func (d *Door) admit(ctx context.Context, c *graphstore.Commit) (p proposal, err
 
 // stampLocked returns the time of a commit. It is later than that of every earlier one, even if this leader's clock is
 // behind the last one's, so that a time names one place in the log.
-func (d *Door) stampLocked() int64 {
-	d.stamp = max(d.now().UnixNano(), d.stamp+1, d.store.AppliedTime()+1)
+func (d *Door) stampLocked(now int64) int64 {
+	d.stamp = max(now, d.stamp+1, d.store.AppliedTime()+1)
 	return d.stamp
 }
 
@@ -130,6 +135,9 @@ func (d *Door) checkLocked(ctx context.Context, c *graphstore.Commit) error {
 		return err
 	}
 	if d.mirrored || !d.store.Mode().Writable() { // the sender tries again: the log may be about to open
+		return ErrNotLeader
+	}
+	if !d.pausedUntil.IsZero() && d.now().Before(d.pausedUntil) {
 		return ErrNotLeader
 	}
 	if _, fenced := d.fenced[c.ID]; fenced {
@@ -245,7 +253,7 @@ func (d *Door) Lease(ctx context.Context, nodes, rels uint32) (graphstore.Lease,
 	if !ready {
 		return graphstore.Lease{}, ErrNotLeader
 	}
-	env := replication.Envelope{Kind: replication.KindLease, Term: term, Time: d.now().UnixNano(), Payload: graphstore.EncodeLease(nodes, rels)}
+	env := d.Envelope(replication.KindLease, term, graphstore.EncodeLease(nodes, rels))
 	r, _, err := d.group.Propose(env.Append(nil)).Wait(ctx)
 	if errors.Is(err, room.ErrFull) {
 		return graphstore.Lease{}, d.refusal(err)

@@ -122,6 +122,9 @@ func (s *Store) applyAll(entries []replication.Entry, results []replication.Resu
 		if st.touched.capturedBytes > capturedMax {
 			break
 		}
+		if st.history, err = st.history.Next(e); err != nil {
+			return -1, s.stoppedAt(e, &DivergedError{current.ownHistory()})
+		}
 		st.position.Term, st.position.Index = e.Term, e.Index
 		st.touched.logged += len(e.Data)
 		rest, refused, malformed := st.admit(e)
@@ -211,7 +214,7 @@ func (s *state) appendMeta(dst []byte) []byte {
 		dst = binary.AppendUvarint(dst, u)
 	}
 	dst = binary.AppendVarint(dst, s.time)
-	return s.mode.append(binary.AppendUvarint(binary.AppendUvarint(dst, s.nextNode), s.nextRel))
+	return s.appendHistories(s.mode.append(binary.AppendUvarint(binary.AppendUvarint(dst, s.nextNode), s.nextRel)))
 }
 
 func (s *state) loadMeta(r *reader) {
@@ -219,6 +222,7 @@ func (s *state) loadMeta(r *reader) {
 	s.time = r.varint()
 	s.nextNode, s.nextRel = r.uvarint(), r.uvarint()
 	s.mode = r.mode()
+	s.history, s.source = r.history(metaHistory), r.history(metaSource)
 }
 
 // --- exactly-once ---

@@ -45,7 +45,7 @@ func (s *Store) RetainedChanges() (bytes int64, oldest time.Time) {
 // expireChanges applies the retention for as long as the replica holds events.
 func (s *Store) expireChanges(ctx context.Context) {
 	for excised := uint64(0); sleep(ctx, expiryPause); {
-		kept, err := s.expireOnce(time.Now())
+		kept, err := s.expireOnce(s.cfg.Now())
 		empty := kept.expired == kept.written
 		if err == nil && kept.expired > excised && (empty || kept.expired-excised >= exciseMin) {
 			if err = s.exciseEvents(ctx, kept.floor); err == nil {
@@ -90,6 +90,7 @@ func (s *Store) expireOnce(now time.Time) (retained, error) {
 		}
 		kept = *s.changes.retained.Load()
 	}
+	void = max(void, s.changes.sightings.outlived(s.unsaved.saved.Index, s.AppliedTime() > now.UnixNano(), limits.Time))
 	next := kept
 	err := s.withEvents(func(it eventIterator) (err error) {
 		next, err = it.expire(kept, s.unsaved.saved.Index, func(c *ChangeCommit) bool {

@@ -29,6 +29,8 @@ var (
 
 // changeLog is the part of a Store that serves the change log.
 type changeLog struct {
+	sightings sightings // guarded by unsaved.saving
+
 	use  sync.RWMutex // readers hold it while they use Pebble, which Restore and Close wait for
 	open bool
 

@@ -3,10 +3,13 @@ package graphstore
 import (
 	"errors"
 	"fmt"
+	"math"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"graticule/internal/history"
 	"graticule/replication"
 )
 
@@ -15,8 +18,14 @@ import (
 // stand in it, and their captured changes. It first reads and decodes every record, so that damage is found before a
 // replica depends on it.
 func Found(dir string, incarnation uint64) error {
+	return FoundAt(dir, incarnation, time.Unix(0, math.MaxInt64))
+}
+
+// FoundAt is Found at a time. A later time of the last commit, from a clock that was ahead, stays behind with the old log.
+func FoundAt(dir string, incarnation uint64, now time.Time) error {
 	return found(dir, func(st *state) (forget bool) {
-		st.position, st.mode = replication.Founding(incarnation), Mode{}
+		st.position, st.mode, st.time = replication.Founding(incarnation), Mode{}, min(st.time, now.UnixNano())
+		st.history, st.source = history.History{}, history.History{}
 		return true
 	})
 }

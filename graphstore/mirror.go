@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 
+	"graticule/internal/history"
 	"graticule/replication"
 )
 
@@ -93,6 +94,9 @@ func (s *state) admit(e replication.Entry) (rest replication.Entry, refused, mal
 		s.mode.Mirroring = false
 		return rest, nil, nil
 	}
+	if err := s.followSource(replication.Entry{Term: term, Index: index, Data: r.b}); err != nil {
+		return rest, err, nil
+	}
 	s.mode.Source.Index = index
 	rest, err = s.mode.Source.admit(replication.Entry{Term: term, Index: e.Index, Data: r.b})
 	return rest, nil, err
@@ -153,6 +157,7 @@ func (r *reader) mode() (m Mode) {
 func FoundStandby(dir string, incarnation uint64) error {
 	return found(dir, func(st *state) (forget bool) {
 		st.mode = Mode{Mirroring: true, Source: SourcePosition{Index: st.position.Index, Time: st.time, Seal: st.mode.Seal}}
+		st.source, st.history = st.history, history.History{}
 		index := max(st.position.Index, 1)
 		st.position = replication.Founding(incarnation)
 		st.position.Index = index

@@ -44,7 +44,7 @@ func newPatient(t *testing.T, r *rig) *patient {
 	return p
 }
 
-func history(t *testing.T) *rig {
+func rigWithHistory(t *testing.T) *rig {
 	r := newRig(t, 11, 1<<30)
 	m := newModel(r.fixture)
 	for range 4 {
@@ -121,7 +121,7 @@ var fileDamages = map[string]func(file string) error{
 }
 
 func TestEachTableIsRepairedFromThePages(t *testing.T) {
-	sound := newPatient(t, history(t))
+	sound := newPatient(t, rigWithHistory(t))
 	tables := len(sound.files("*.sst"))
 	if tables < 4 {
 		t.Fatalf("only %d tables", tables)
@@ -145,7 +145,7 @@ func TestEachTableIsRepairedFromThePages(t *testing.T) {
 
 // A table that was damaged while the store was closed is repaired, unless Open needs it. Then no file is deleted.
 func TestTablesDamagedBeforeOpen(t *testing.T) {
-	sound := newPatient(t, history(t))
+	sound := newPatient(t, rigWithHistory(t))
 	for name, damage := range fileDamages {
 		repaired := 0
 		for i := range sound.files("*.sst") {
@@ -217,7 +217,7 @@ func TestAllTablesOfASmallStoreAreVital(t *testing.T) {
 }
 
 func TestLostMarkerOrManifestDeletesNoTable(t *testing.T) {
-	sound := newPatient(t, history(t))
+	sound := newPatient(t, rigWithHistory(t))
 	for pattern, damage := range map[string]func(string) error{
 		"marker.manifest.*": os.Remove, "MANIFEST-*": func(file string) error { return flipAt(file, 150) },
 	} {
@@ -236,7 +236,7 @@ func (p *patient) zeroPages() {
 }
 
 func TestDamagedPages(t *testing.T) {
-	r := history(t)
+	r := rigWithHistory(t)
 	sound := newPatient(t, r)
 	readAll := func(p *patient) error {
 		st := p.state.Load()
@@ -302,7 +302,7 @@ func TestApplyStopsAtADamagedPage(t *testing.T) {
 }
 
 func TestCheckpointOutlivesADamagedWriteAheadLog(t *testing.T) {
-	r := history(t)
+	r := rigWithHistory(t)
 	p := &patient{t: t, rig: r, cfg: Config{Dir: filepath.Join(t.TempDir(), "store")}}
 	noError(t, p.open())
 	must[[]replication.Result](t)(p.Apply(r.log))

@@ -5,6 +5,7 @@ import (
 
 	"graticule/graph"
 	"graticule/graphstore/internal/paged"
+	"graticule/internal/history"
 	"graticule/replication"
 )
 
@@ -36,7 +37,9 @@ type state struct {
 	nextNode, nextRel uint64 // first ids not leased yet
 	capture           Capture
 
-	mode Mode
+	mode    Mode
+	history history.History // see ownHistory
+	source  history.History // of the mirrored log
 
 	// Which of the optional keys the records have, so that a repair writes the same bytes as any other replica.
 	format       byte

@@ -71,6 +71,8 @@ type Config struct {
 
 	// ChangeRetention returns the present limits of the change log; nil means none.
 	ChangeRetention func() ChangeRetention
+	// Now returns the time by which the age of captured changes is measured; nil means time.Now.
+	Now func() time.Time
 
 	// PageCache holds the graph and its indexes, and is shared between databases; nil means an own one of 256 MiB.
 	PageCache *PageCache
@@ -79,6 +81,9 @@ type Config struct {
 func (cfg Config) withDefaults() Config {
 	if cfg.FS == nil {
 		cfg.FS = vfs.Default
+	}
+	if cfg.Now == nil {
+		cfg.Now = time.Now
 	}
 	if cfg.PageCache == nil {
 		cfg.PageCache = NewPageCache(defaultPageCache)
@@ -349,8 +354,12 @@ func (st *state) loadKey(key, value []byte, seen *dedupe, defs **schema) error {
 // A checkpoint that fails VerifyCheckpoint replaces nothing: the error matches ErrDamaged and the store goes on.
 // If the new content cannot be opened, as on a full disk, reads see the old one and the next Apply tries again.
 func (s *Store) Restore(dir string) error {
-	if _, err := verifyCheckpoint(context.Background(), s.cfg.FS, dir); err != nil {
+	_, incoming, err := verifyCheckpoint(context.Background(), s.cfg.FS, dir)
+	if err != nil {
 		return fmt.Errorf("verify checkpoint: %w", err)
+	}
+	if err := s.checkSuccessor(incoming); err != nil {
+		return err
 	}
 	if err := s.stage(dir); err != nil {
 		return fmt.Errorf("move checkpoint: %w", err)

@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"graticule/internal/durable"
+	"graticule/internal/history"
 	"graticule/replication"
 )
 
@@ -17,21 +18,22 @@ import (
 // every block of every table, that no file is missing or cut short, and that the metadata can be decoded. Damage gives
 // an error that matches ErrDamaged.
 func VerifyCheckpoint(ctx context.Context, dir string) (replication.Position, error) {
-	return verifyCheckpoint(ctx, vfs.Default, dir)
+	at, _, err := verifyCheckpoint(ctx, vfs.Default, dir)
+	return at, err
 }
 
-func verifyCheckpoint(ctx context.Context, files vfs.FS, dir string) (at replication.Position, err error) {
+func verifyCheckpoint(ctx context.Context, files vfs.FS, dir string) (at replication.Position, h history.History, err error) {
 	if err := verifyFolder(ctx, files, dir); err != nil {
-		return at, err
+		return at, h, err
 	}
 	err = inspect(files, dir, func(s *Store) error {
 		st, err := s.loadMetadata()
 		if err == nil {
-			at = st.position
+			at, h = st.position, st.ownHistory()
 		}
 		return err
 	})
-	return at, err
+	return at, h, err
 }
 
 func verifyFolder(ctx context.Context, files vfs.FS, dir string) error {

@@ -28,7 +28,8 @@ const (
 // zero TraceID when it is not sampled).
 //
 // Layout (docs/format/envelope.md): version(1)=1 kind(1) flags(1) term(uvarint)
-// time(varint) [trace id(16) span id(8)] payload. Flag 1: a trace context is there.
+// time(varint) [history(8)] [trace id(16) span id(8)] payload. Flag 1: a trace context
+// is there. Flag 2: a history is.
 type Envelope struct {
 	Kind    EntryKind
 	Term    uint64
@@ -36,11 +37,14 @@ type Envelope struct {
 	TraceID [16]byte
 	SpanID  [8]byte
 	Payload []byte
+	// History is the tag of the log that the entry continues; zero without one. From Level4 on.
+	History uint64
 }
 
 const (
 	envelopeVersion = 1
 	envelopeTraced  = 1
+	envelopeTagged  = 2
 )
 
 var (
@@ -60,9 +64,15 @@ func (e *Envelope) Append(dst []byte) []byte {
 	if e.Sampled() {
 		flags |= envelopeTraced
 	}
+	if e.History != 0 {
+		flags |= envelopeTagged
+	}
 	dst = append(dst, envelopeVersion, byte(e.Kind), flags)
 	dst = binary.AppendUvarint(dst, e.Term)
 	dst = binary.AppendVarint(dst, e.Time)
+	if e.History != 0 {
+		dst = binary.BigEndian.AppendUint64(dst, e.History)
+	}
 	if e.Sampled() {
 		dst = append(dst, e.TraceID[:]...)
 		dst = append(dst, e.SpanID[:]...)
@@ -76,11 +86,11 @@ func DecodeEnvelope(data []byte) (Envelope, error) {
 	if len(data) < 3 || data[0] == 0 {
 		return e, ErrBadEnvelope
 	}
-	if data[0] > envelopeVersion || data[2]&^envelopeTraced != 0 {
+	if data[0] > envelopeVersion || data[2]&^(envelopeTraced|envelopeTagged) != 0 {
 		return e, fmt.Errorf("envelope of version %d with flags %x: %w", data[0], data[2], ErrNewer)
 	}
 	e.Kind = EntryKind(data[1])
-	traced := data[2]&envelopeTraced != 0
+	traced, tagged := data[2]&envelopeTraced != 0, data[2]&envelopeTagged != 0
 	data = data[3:]
 	term, n := binary.Uvarint(data)
 	if n <= 0 {
@@ -94,6 +104,12 @@ func DecodeEnvelope(data []byte) (Envelope, error) {
 	}
 	data = data[n:]
 	e.Time = t
+	if tagged {
+		if len(data) < 8 || binary.BigEndian.Uint64(data) == 0 {
+			return e, ErrBadEnvelope
+		}
+		e.History, data = binary.BigEndian.Uint64(data), data[8:]
+	}
 	if traced {
 		if len(data) < 24 {
 			return e, ErrBadEnvelope

@@ -58,6 +58,10 @@ type Config struct {
 	// ask it for a vote. It may block for a round trip; nil means never.
 	Abstain func(server string) bool
 
+	// Diverged, if set, is called when a leader has other entries in place of applied ones. The member refuses them, and
+	// must be closed. Without it the process ends: see ErrOverruled.
+	Diverged func()
+
 	// Urgent exempts the elections of this group from the limit on those that a server holds at once.
 	Urgent bool
 

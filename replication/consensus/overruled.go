@@ -3,9 +3,11 @@ package consensus
 import (
 	"errors"
 	"fmt"
+	"math"
 
 	"github.com/hashicorp/raft"
 
+	"graticule/internal/history"
 	"graticule/replication"
 )
 
@@ -18,7 +20,7 @@ var ErrOverruled = errors.New("the other servers have gone on without commits th
 const overruledFrom = "OverruledFrom"
 
 // DeleteRange removes entries, a prefix or a suffix. A leader that has others in place of
-// what is applied here ends this process, for the state must begin anew.
+// what is applied here is refused: see Config.Diverged.
 func (l observedLog) DeleteRange(first, last uint64) error {
 	begin, _ := l.FirstIndex()
 	if floor := l.compacted(); first <= begin {
@@ -31,6 +33,10 @@ func (l observedLog) DeleteRange(first, last uint64) error {
 			return err
 		}
 		return l.g.fsm.truncated()
+	}
+	if l.g.cfg.Diverged != nil {
+		l.g.cfg.Diverged()
+		return fmt.Errorf("entry %d: %w", first, history.ErrDiverged)
 	}
 	return l.g.cfg.Log.Overrule(l.g.cfg.Group, first)
 }
@@ -76,4 +82,15 @@ func (l *LogDB) Overruled(group string) (from uint64, err error) {
 // BeganAnew says that the state of a group was set aside after Overrule.
 func (l *LogDB) BeganAnew(group string) error {
 	return (&groupLog{l: l, prefix: groupPrefix(group)}).SetUint64([]byte(overruledFrom), 0)
+}
+
+// Clear deletes all entries of a group that is closed. Its term and vote stay, so that it cannot vote twice in a term.
+func (l *LogDB) Clear(group string) error {
+	g, b := &groupLog{l: l, prefix: groupPrefix(group)}, l.db.NewBatch()
+	err := errors.Join(b.DeleteRange(g.key(0), g.key(math.MaxUint64), nil), b.DeleteRange(g.member(0), g.member(math.MaxUint64), nil),
+		b.Delete(g.stable([]byte(fedUpTo)), nil))
+	if err != nil {
+		return errors.Join(err, b.Close())
+	}
+	return g.commit(b)
 }
