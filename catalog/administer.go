@@ -9,7 +9,7 @@ import (
 // administers tells whether the command has any field below the line, except Basis.
 func (c *Command) administers() bool {
 	return len(c.SetupRoles)+len(c.PutRoles)+len(c.PutUsers)+len(c.DropAliases)+len(c.Place)+len(c.ChangeServers)+len(c.Events) > 0 ||
-		c.DropComposite != "" || c.PutComposite != nil || c.SystemArchive != nil ||
+		c.DropComposite != "" || c.PutComposite != nil || c.SystemArchive != nil || c.Ended != nil ||
 		c.DropRole != "" || c.RenameRole != nil || c.PutAlias != nil || c.DropServer != "" || c.SetDefault != "" || c.Allocation != nil || c.AutoEnable != nil
 }
 

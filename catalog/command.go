@@ -83,6 +83,8 @@ type Command struct {
 
 	SystemArchive *Archive `json:"systemArchive,omitzero" level:"3"`
 
+	Ended *Ending `json:"ended,omitzero" level:"4"` // leaves State.Endings
+
 	DropComposite string     `json:"dropComposite,omitzero" level:"3"`
 	PutComposite  *Composite `json:"putComposite,omitzero" level:"3"` // create or replace
 }
@@ -239,6 +241,7 @@ func (s *State) after(c *Command, now int64, index uint64) (*State, error) {
 		if old == nil || old.ID != d.ID {
 			return s, ErrDatabaseNotFound
 		}
+		d.Fenced = d.Fenced && d.ReadOnly
 		if old.Offline != d.Offline {
 			if d.Offline {
 				d.Stopped = now
@@ -284,6 +287,7 @@ func (s *State) after(c *Command, now int64, index uint64) (*State, error) {
 		return s, ErrBadCommand
 	}
 	n.administer(c)
+	n.trackEndings(s, c, now)
 	if c.Basis != 0 {
 		n.Changed = index
 	}

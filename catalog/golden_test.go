@@ -80,6 +80,8 @@ func TestGoldenCommands(t *testing.T) {
 
 	used["SystemArchive"] = true // archive.golden pins it
 
+	used["Ended"] = true // ending.golden pins it
+
 	used["Clone"] = true // of level 3: clone.golden pins it, so that the file of level 2 stays as released
 	for i := range reflect.TypeFor[Command]().NumField() {
 		if f := reflect.TypeFor[Command]().Field(i); !used[f.Name] {

@@ -32,6 +32,8 @@ type State struct {
 
 	SystemArchive Archive `json:"systemArchive,omitzero"` // of users, roles and aliases
 
+	Endings []Ending `json:"endings,omitempty"` // from format level 4 on
+
 	Composites map[string]Composite `json:"composites,omitempty"` // by lower-case name
 
 	keys map[string]string // of Databases, by id; a hint that only published states have
@@ -126,6 +128,8 @@ type Database struct {
 	Archive Archive `json:"archive,omitzero" level:"3"`
 	Standby Standby `json:"standby,omitzero" level:"3"`
 	Seal    uint64  `json:"seal,omitzero" level:"3"` // what the leader brings graphstore.Mode.Seal to; see Reseal
+
+	Fenced bool `json:"fenced,omitzero" level:"4"` // a promoted standby is why it is ReadOnly
 
 	Triggers []Trigger `json:"triggers,omitempty" level:"3"` // by name
 }

@@ -35,6 +35,8 @@ type Tree interface {
 	Get(ctx context.Context, name string) (io.ReadCloser, error)
 	// Walk returns the files below dir whose names sort after the given one, in that order.
 	Walk(ctx context.Context, dir, after string) ([]File, error)
+	// WalkTo is Walk that ends with the first name that does not sort before last, unless that is empty.
+	WalkTo(ctx context.Context, dir, after, last string) ([]File, error)
 	// Delete removes a file, if it is there.
 	Delete(ctx context.Context, name string) error
 	// Locate returns the path or URI of a file.
@@ -120,7 +122,14 @@ func (b *bucket) write(ctx context.Context, name string, content []byte, options
 	return nil
 }
 
-func (b *bucket) Walk(ctx context.Context, dir, after string) (files []File, err error) {
+func (b *bucket) Walk(ctx context.Context, dir, after string) ([]File, error) {
+	return b.WalkTo(ctx, dir, after, "")
+}
+
+// sortedProof is how many names in order show that a server lists in order, which some do not.
+const sortedProof = 32
+
+func (b *bucket) WalkTo(ctx context.Context, dir, after, last string) (files []File, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	options := minio.ListObjectsOptions{Prefix: b.prefix + dir + "/", Recursive: true}
@@ -129,12 +138,17 @@ func (b *bucket) Walk(ctx context.Context, dir, after string) (files []File, err
 	}
 	err = b.call(ctx, func(ctx context.Context, client *minio.Core) error {
 		files = nil
+		sorted := true
 		for object := range client.ListObjectsIter(ctx, b.name, options) {
 			if object.Err != nil {
 				return object.Err
 			}
 			if name := strings.TrimPrefix(object.Key, b.prefix); name > after {
+				sorted = sorted && (len(files) == 0 || files[len(files)-1].Name < name)
 				files = append(files, File{name, object.Size})
+				if sorted && last != "" && name >= last && len(files) >= sortedProof {
+					break
+				}
 			}
 		}
 		return ctx.Err() // a cancelled listing just ends
@@ -143,6 +157,9 @@ func (b *bucket) Walk(ctx context.Context, dir, after string) (files []File, err
 		return nil, fmt.Errorf("list %s: %w", b.Locate(dir), err)
 	}
 	slices.SortFunc(files, func(a, b File) int { return strings.Compare(a.Name, b.Name) })
+	if i := slices.IndexFunc(files, func(f File) bool { return f.Name >= last }); last != "" && i >= 0 {
+		files = files[:i+1]
+	}
 	return files, nil
 }
 
@@ -196,7 +213,11 @@ func (t localTree) Create(ctx context.Context, name string, content []byte) erro
 	return durable.Sync(filepath.Dir(t.Locate(name)))
 }
 
-func (t localTree) Walk(ctx context.Context, dir, after string) (files []File, _ error) {
+func (t localTree) Walk(ctx context.Context, dir, after string) ([]File, error) {
+	return t.WalkTo(ctx, dir, after, "")
+}
+
+func (t localTree) WalkTo(ctx context.Context, dir, after, last string) (files []File, _ error) {
 	if _, err := os.Stat(t.Locate(".")); err != nil {
 		return nil, err
 	}
@@ -208,7 +229,9 @@ func (t localTree) Walk(ctx context.Context, dir, after string) (files []File, _
 			return fs.SkipDir
 		case !e.IsDir() && name > after:
 			if info, err = e.Info(); err == nil {
-				files = append(files, File{name, info.Size()})
+				if files = append(files, File{name, info.Size()}); last != "" && name >= last {
+					return fs.SkipAll
+				}
 			}
 		}
 		if err == nil || errors.Is(err, fs.ErrNotExist) { // never made, or deleted meanwhile

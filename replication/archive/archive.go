@@ -132,11 +132,14 @@ func readSmall(ctx context.Context, tree objectstore.Tree, name string) ([]byte,
 }
 
 // list returns the files of a folder that parse accepts. Others, such as unfinished uploads, do not count.
-func list[T any](ctx context.Context, a *Archive, dir, after string, parse func(objectstore.File) (T, bool)) (all []T, _ error) {
+func list[T any](ctx context.Context, a *Archive, dir, after, last string, parse func(objectstore.File) (T, bool)) (all []T, _ error) {
 	if after != "" {
 		after = a.path(after)
 	}
-	files, err := a.tree.Walk(ctx, a.path(dir), after)
+	if last != "" {
+		last = a.path(last)
+	}
+	files, err := a.tree.WalkTo(ctx, a.path(dir), after, last)
 	for _, f := range files {
 		f.Name = strings.TrimPrefix(f.Name, a.path(""))
 		if v, ok := parse(f); ok {
@@ -148,26 +151,37 @@ func list[T any](ctx context.Context, a *Archive, dir, after string, parse func(
 
 // Segments lists the segments that reach past an index.
 func (a *Archive) Segments(ctx context.Context, after uint64) ([]Segment, error) {
-	return list(ctx, a, logDir, segmentPrefix(after+1), parseSegment)
+	return list(ctx, a, logDir, segmentPrefix(after+1), "", parseSegment)
 }
 
 // Bases lists the bases.
 func (a *Archive) Bases(ctx context.Context) ([]Base, error) {
-	return list(ctx, a, baseDir, "", parseBase)
+	return list(ctx, a, baseDir, "", "", parseBase)
 }
 
 // Gaps lists the gaps.
 func (a *Archive) Gaps(ctx context.Context) ([]Span, error) {
-	return list(ctx, a, gapDir, "", parseGap)
+	return list(ctx, a, gapDir, "", "", parseGap)
 }
 
 // Hashes lists the content hashes.
 func (a *Archive) Hashes(ctx context.Context) ([]Hash, error) {
-	return list(ctx, a, hashDir, "", parseHash)
+	return list(ctx, a, hashDir, "", "", parseHash)
 }
 
 // Head returns Contents.Head.
 func (a *Archive) Head(ctx context.Context) (Span, error) {
+	status, err := a.Status(ctx)
+	if err != nil {
+		return Span{}, err
+	}
+	return a.headOf(ctx, status)
+}
+
+func (a *Archive) headOf(ctx context.Context, status Status) (Span, error) {
+	if status.Head != (Span{}) {
+		return status.Head, nil
+	}
 	text, err := readSmall(ctx, a.tree, a.path(headFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return Span{}, nil
@@ -188,7 +202,10 @@ func (a *Archive) List(ctx context.Context, after uint64) (c *Contents, err erro
 	if c.Ending, err = a.Ending(ctx); err != nil {
 		return nil, err
 	}
-	if c.Head, err = a.Head(ctx); err != nil {
+	if c.Status, err = a.Status(ctx); err != nil {
+		return nil, err
+	}
+	if c.Head, err = a.headOf(ctx, c.Status); err != nil {
 		return nil, err
 	}
 	if c.Gaps, err = a.Gaps(ctx); err != nil {

@@ -15,6 +15,7 @@ type Contents struct {
 	Gaps     []Span // that the source could not archive
 	Head     Span   // the newest segment that the source is known to have written; zero without one
 	Ending   Ending
+	Status   Status
 }
 
 // End returns the last index that the archive has or should have.

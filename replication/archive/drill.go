@@ -1,10 +1,12 @@
 package archive
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"graticule/graphstore"
 )
@@ -63,7 +65,7 @@ func (a *Archive) Drill(ctx context.Context, r Restore) (Result, Hash, error) {
 	if err != nil {
 		return Result{}, Hash{}, fmt.Errorf("archive %s: %w", a, err)
 	}
-	r.Until = Until{}
+	r.Until, r.Now = Until{}, cmp.Or(r.Now, time.Now())
 	run := &restoration{Restore: r, archive: a, contents: c, base: base}
 	if err = run.unpack(ctx); err == nil {
 		err = run.replay(ctx, &verification{hash})

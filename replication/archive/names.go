@@ -10,13 +10,14 @@ import (
 
 // The files and folders of a history.
 const (
-	baseDir   = "base"
-	logDir    = "log"
-	hashDir   = "hash"
-	gapDir    = "gap"
-	headFile  = "head"
-	fenceFile = "fence"
-	endFile   = "end"
+	baseDir    = "base"
+	logDir     = "log"
+	hashDir    = "hash"
+	gapDir     = "gap"
+	headFile   = "head"
+	fenceFile  = "fence"
+	statusFile = "status"
+	endFile    = "end"
 )
 
 // Base is a full backup.
@@ -83,9 +84,9 @@ type Hash struct {
 	Sum   [32]byte
 }
 
-func (h Hash) name() string {
-	return fmt.Sprintf(hashDir+"/%020d-%s", h.Index, hex.EncodeToString(h.Sum[:]))
-}
+func hashPrefix(index uint64) string { return fmt.Sprintf(hashDir+"/%020d", index) }
+
+func (h Hash) name() string { return hashPrefix(h.Index) + "-" + hex.EncodeToString(h.Sum[:]) }
 
 func parseHash(f objectstore.File) (h Hash, ok bool) {
 	var sum []byte

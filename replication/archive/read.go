@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
+	"graticule/internal/history"
 	"graticule/replication"
 	"graticule/replication/backup"
 )
@@ -107,7 +108,7 @@ func (a *Archive) continuation(s Segment, file []byte, after Mark, keys backup.I
 		joint = MarkOf(entries[known-1])
 	}
 	if joint.Contradicts(after) {
-		return Batch{}, fmt.Errorf("%w: it follows another transaction %d", ErrOtherHistory, after.Index)
+		return Batch{}, fmt.Errorf("%w: %w, and it follows another transaction %d", ErrOtherHistory, history.ErrDiverged, after.Index)
 	}
 	return Batch{s, h.Level, entries[known:]}, nil
 }

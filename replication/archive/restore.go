@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -27,6 +28,7 @@ const (
 type Restore struct {
 	Until Until
 	Keys  backup.Identities
+	Now   time.Time // zero means the time of this machine
 	// Store opens the store that the log is replayed on. Its Dir must not exist, and holds the closed store afterwards.
 	Store graphstore.Config
 	// Level is the highest format level that the result may need; zero means that of this build.
@@ -60,12 +62,23 @@ type Result struct {
 	// AtEnd is set if the archive has nothing more. Its source may have had later commits that it did not upload.
 	AtEnd   bool     `json:"atEnd"`
 	Skipped []string `json:"skipped,omitempty"` // why newer bases were not used
+
+	// From format level 4 on, and only with AtEnd: why the source may have had commits that belong to the restore.
+	Doubt string `json:"doubt,omitzero"`
+	// Recipients are the public keys of the server that has decrypted the seed; none if that was not encrypted.
+	Recipients []string `json:"recipients,omitempty"`
 }
 
 func (r Result) String() string {
 	text := fmt.Sprintf("It has the transactions up to %d, the last of %s.", r.Txn, FormatTime(r.Time))
+	if r.Time.Unix() <= 0 {
+		text = fmt.Sprintf("It has the transactions up to %d.", r.Txn)
+	}
 	if r.AtEnd {
 		text += " The archive ends there."
+	}
+	if r.Doubt != "" {
+		text += " Later commits may be missing: " + r.Doubt + "."
 	}
 	for _, why := range r.Skipped {
 		text += " An older base was used, because of " + why + "."
@@ -76,6 +89,9 @@ func (r Result) String() string {
 // Restore unpacks the newest base that suits, and replays the log on it. If that base is damaged, it takes the one
 // before. It fails rather than stop anywhere but where it was asked to.
 func (a *Archive) Restore(ctx context.Context, r Restore) (Result, error) {
+	if r.Now.IsZero() {
+		r.Now = time.Now()
+	}
 	c, bases, err := a.Plan(ctx, r.Until)
 	if err != nil {
 		return Result{}, err
@@ -146,6 +162,9 @@ func (r *restoration) unpack(ctx context.Context) error {
 		r.progress.TotalBytes += s.Size
 	}
 	r.result = Result{Owner: r.archive.Owner, Base: r.base.Index, Txn: r.base.Index, Time: r.base.Time}
+	if r.base.Keys != 0 {
+		r.result.Recipients = r.Keys.Recipients()
+	}
 	return r.archive.ReadBase(ctx, r.base, r.Keys, r.advance, func(content io.Reader) error {
 		m, err := backup.Read(content, r.Store.Dir)
 		if err != nil {
@@ -183,13 +202,29 @@ func (r *restoration) replay(ctx context.Context, verify *verification) (err err
 		return fmt.Errorf("archive %s: %w", r.archive, ErrNoBase)
 	case broken:
 		return r.archive.Explain(b)
-	case time.Until(r.Until.Time) > clockSlack:
+	case r.Until.Time.Sub(r.Now) > clockSlack:
 		return fmt.Errorf("archive %s: it cannot be restored until %s, which is in the future; its last commit is of %s",
 			r.archive, r.Until, FormatTime(r.result.Time))
 	case r.contents.Ending.Covers(r.Until) != nil:
 		return fmt.Errorf("archive %s: %w", r.archive, r.contents.Ending.Covers(r.Until))
+	default:
+		r.result.Doubt = r.contents.doubt(r.Until, r.result.Time, r.Now)
 	}
 	return nil
+}
+
+// doubt returns why an archive that ends with a commit at a time may not be all that its source had, or "".
+func (c *Contents) doubt(until Until, last, now time.Time) string {
+	if c.Status.Time.After(last) {
+		last = c.Status.Time
+	}
+	switch err := c.Ending.Err(); {
+	case until.Time.IsZero() && err != nil:
+		return err.Error()
+	case c.Status.Overdue(cmp.Or(until.Time, now).Sub(last)):
+		return "the source was last heard of at " + FormatTime(last)
+	}
+	return ""
 }
 
 // replayOn reports whether it has met the point to stop at.
@@ -205,7 +240,10 @@ func (r *restoration) replayOn(ctx context.Context, store *graphstore.Store, ver
 		if err != nil {
 			return false, err
 		}
-		entries := r.cut(batch.Entries)
+		entries, err := r.cut(batch.Entries)
+		if err != nil {
+			return false, fmt.Errorf("archive %s: %w", r.archive, err)
+		}
 		for rest := entries; len(rest) > 0; {
 			n := applySize(rest, verify)
 			if _, err := store.Apply(rest[:n]); err != nil {
@@ -238,18 +276,21 @@ func (b Batch) Needs(level replication.FormatLevel) error {
 }
 
 // cut returns the entries before the point to stop at, and notes the time of their last commit.
-func (r *restoration) cut(entries []replication.Entry) []replication.Entry {
+func (r *restoration) cut(entries []replication.Entry) ([]replication.Entry, error) {
 	for i, e := range entries {
 		nanos, commit := commitTime(e)
 		at := time.Unix(0, nanos).UTC()
-		if e.Index == r.Until.Txn || commit && !r.Until.Time.IsZero() && !at.Before(r.Until.Time) {
-			return entries[:i]
+		if e.Index == r.Until.Txn {
+			return entries[:i], nil
+		}
+		if commit && !r.Until.Time.IsZero() && !at.Before(r.Until.Time) {
+			return entries[:i], r.contents.Status.CheckStop(r.Until, e.Index, at, r.Now)
 		}
 		if commit && at.After(r.result.Time) {
 			r.result.Time = at
 		}
 	}
-	return entries
+	return entries, nil
 }
 
 func applySize(entries []replication.Entry, verify *verification) (n int) {

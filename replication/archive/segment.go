@@ -4,14 +4,15 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"encoding/binary"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"strconv"
 
 	"github.com/klauspost/compress/zstd"
 
+	"graticule/internal/history"
 	"graticule/replication"
 	"graticule/replication/backup"
 )
@@ -38,14 +39,31 @@ type Mark struct {
 
 // MarkOf returns the mark of an entry.
 func MarkOf(e replication.Entry) Mark {
-	sum := sha256.Sum256(e.Data)
-	return Mark{Index: e.Index, Term: e.Term, Digest: hex.EncodeToString(sum[:8])}
+	return MarkAt(history.At(e.Index, e.Term, history.DigestOf(e.Data)))
+}
+
+// MarkAt returns the mark of a history's last entry.
+func MarkAt(h history.History) Mark {
+	m := Mark{Index: h.Index, Term: h.Term}
+	if h.Digest != 0 {
+		m.Digest = fmt.Sprintf("%016x", h.Digest)
+	}
+	return m
+}
+
+// History returns what the mark tells of its log.
+func (m Mark) History() history.History {
+	digest, err := strconv.ParseUint(m.Digest, 16, 64)
+	if err != nil && m.Digest != "" { // it must not pass for unknown
+		digest = history.DigestOf([]byte(m.Digest))
+	}
+	return history.At(m.Index, m.Term, digest)
 }
 
 // Contradicts reports whether two marks of one index are known to be of different entries.
 func (m Mark) Contradicts(other Mark) bool {
-	return m.Term != 0 && other.Term != 0 && m.Term != other.Term ||
-		m.Digest != "" && other.Digest != "" && m.Digest != other.Digest
+	m.Index, other.Index = 1, 1
+	return history.Compare(m.History(), other.History()).Relation == history.Diverged
 }
 
 // Header describes a segment. It is not encrypted: an uploader has no secret key, and must know where to go on.

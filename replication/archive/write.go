@@ -28,6 +28,9 @@ func (a *Archive) PutSegment(
 		if want := tail.Last.Index + 1 + uint64(i); e.Index != want {
 			return tail, Segment{}, fmt.Errorf("the log gave entry %d in place of %d", e.Index, want)
 		}
+		if env, err := replication.DecodeEnvelope(e.Data); err == nil && env.History != 0 { // the uploader's catalog may lag
+			h.Level = max(h.Level, replication.Level4)
+		}
 		if nanos, ok := commitTime(e); ok {
 			h.Time = max(h.Time, nanos)
 		}

@@ -123,3 +123,26 @@ func GenerateKey() (identity, recipient string, _ error) {
 	}
 	return key.String(), key.Recipient().String(), nil
 }
+
+// Recipients returns the public keys, of one kind: post-quantum ones do not mix with others.
+func (i Identities) Recipients() []string {
+	var classic, hybrid []string
+	for _, key := range i.keys {
+		switch key := key.(type) {
+		case *age.X25519Identity:
+			classic = append(classic, key.Recipient().String())
+		case *age.HybridIdentity:
+			hybrid = append(hybrid, key.Recipient().String())
+		}
+	}
+	if len(hybrid) > 0 {
+		classic = hybrid
+	}
+	return classic[:min(len(classic), RecipientsMax)]
+}
+
+// Encrypted reports whether a file is encrypted. It reads nothing away.
+func Encrypted(file *bufio.Reader) bool {
+	head, _ := file.Peek(len(ageMagic)) // whoever reads the file meets the error
+	return string(head) == ageMagic
+}
