@@ -10,7 +10,7 @@ import (
 
 // withOptionValues returns a command in which the computed options of a database, such as datetime(…), are literals.
 // It leaves the cached statement as it is.
-func (p *Prepared) withOptionValues(cmd ast.Command, params *graph.Map, host exec.Host) (_ ast.Command, err error) {
+func (p *Prepared) withOptionValues(cmd ast.Command, env *exec.Environment) (_ ast.Command, err error) {
 	evaluate := func(e ast.Expr) ast.Expr {
 		switch e.(type) {
 		case nil, *ast.Literal, *ast.Parameter, *ast.Map, *ast.List, *ast.Variable:
@@ -18,10 +18,10 @@ func (p *Prepared) withOptionValues(cmd ast.Command, params *graph.Map, host exe
 		}
 		var v graph.Value
 		if err == nil {
-			err = exec.CheckFunctions(e, p.engine.lib, host)
+			err = exec.CheckFunctions(e, p.engine.lib, env.Host)
 		}
 		if err == nil {
-			v, err = exec.Constant(e, p.stmt.Source, p.engine.lib, params)
+			v, err = exec.ConstantIn(e, p.stmt.Source, p.engine.lib, env)
 		}
 		return &ast.Literal{Value: v}
 	}

@@ -448,7 +448,7 @@ func (p *Prepared) execute(ctx context.Context, env Env) (*Cursor, error) {
 	case *ast.Terminate:
 		return p.show(ctx, cmd, &cmd.Tail, env)
 	}
-	cmd, err := p.withOptionValues(p.stmt.Command, env.Params, env.Host)
+	cmd, err := p.withOptionValues(p.stmt.Command, &env.Environment)
 	if err != nil {
 		return nil, err
 	}

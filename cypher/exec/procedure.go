@@ -85,6 +85,12 @@ func (c *ProcedureContext) Yields(output string) bool {
 // Version is that of the language in which the procedure was called.
 func (c *ProcedureContext) Version() int { return c.run.Context.Version }
 
+// Notify adds notifications to the result of the statement.
+func (c *ProcedureContext) Notify(notes ...status.Notification) {
+	e := executionOf(c.run)
+	e.warnings = append(e.warnings, notes...)
+}
+
 // Show runs a SHOW or TERMINATE command that stands within a query.
 func (c *ProcedureContext) Show(cmd ast.Command) (columns []string, rows [][]graph.Value, err error) {
 	return executionOf(c.run).env.Show(c.Context, cmd)
