@@ -10,6 +10,8 @@ a block must appear in its output. Comments of the form <!-- test: VERB PATTERN 
     stop              press Ctrl-C in that terminal
     expect PATTERN    the output of the block above matches
     dry-run           the next block names other test suites: only check that make knows them
+    until PATTERN     repeat the next block until its output matches
+    scene NAME        bring about the fault of that name in scenes.py
 """
 import contextlib
 import os
@@ -21,6 +23,8 @@ import subprocess
 import sys
 import tempfile
 import time
+
+import scenes
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 TIMEOUT = 600  # seconds for one step, which may include a build
@@ -98,10 +102,14 @@ class Reader:
         (self.folder / "variables").touch()
         self.running, self.output, self.blocks = [], "", 0
         self.pending = (None, "")
+        self.scenes = scenes.Scenes(self.folder)
+        cleanup.callback(self.scenes.close)
 
     def directive(self, verb, pattern):
-        if verb in ("start", "dry-run"):
+        if verb in ("start", "dry-run", "until"):
             self.pending = (verb, pattern)
+        elif verb == "scene":
+            getattr(self.scenes, pattern.replace("-", "_"))()
         elif verb == "await":
             self.running[-1].await_output(pattern)
         elif verb == "stop":
@@ -129,6 +137,13 @@ class Reader:
             self.running.append(terminal)
             terminal.await_output(pattern)
         else:
+            deadline = time.monotonic() + scenes.TIMEOUT
+            while verb == "until" and wait_until(terminal.ended) and not re.search(pattern, terminal.output):
+                if time.monotonic() > deadline:
+                    raise Failure(f"the output never matches {pattern!r}:\n{terminal.output}")
+                time.sleep(0.5)
+                terminal = Terminal(script, self.folder)
+                self.cleanup.callback(terminal.stop)
             terminal.finish()
         self.output = terminal.output
         self.blocks += 1

@@ -11,6 +11,7 @@ import (
 	"graticule/node/internal/archiver"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
+	"graticule/node/internal/peerauth"
 	"graticule/node/internal/replica"
 	"graticule/node/internal/standby"
 	"graticule/replication/backup"
@@ -22,8 +23,10 @@ type Archives struct {
 	IdentityFile string
 	// LogLimit is how many bytes of log a primary keeps for an archive that is behind; default 1 GiB.
 	LogLimit int64
-	// ClockOffset is added on purpose to the time that this server gives commits, to try clocks that disagree.
+	// ClockOffset is added on purpose to this server's wall clock, to try clocks that disagree.
 	ClockOffset time.Duration
+	// Interval is the least time between two uploads of a database's log; default 1.25 seconds.
+	Interval time.Duration
 	// PullInterval is how often a standby looks for new segments; default a second.
 	PullInterval time.Duration
 }
@@ -37,8 +40,10 @@ type archiving struct {
 // wireArchives completes wire.
 func (n *Node) wireArchives() {
 	a := &n.archiving
+	n.local.Clock.Read, n.local.CloneName = n.readClock, n.cfg.CloneName
 	a.archiver.Deps = archiver.Deps{
 		Resources: &n.local, Peers: &n.peers, Replicas: &n.replicas, System: &n.system, Region: n.cfg.Region,
+		Interval: func() time.Duration { return cmp.Or(n.now().Archives.Interval, 1250*time.Millisecond) },
 		LogLimit: func() int64 { return cmp.Or(n.now().Archives.LogLimit, 1<<30) },
 	}
 	a.standbys.Deps = standby.Deps{
@@ -46,7 +51,7 @@ func (n *Node) wireArchives() {
 		PullInterval: func() time.Duration { return cmp.Or(n.now().Archives.PullInterval, time.Second) },
 	}
 	n.replicas.Archiving = replica.Archiving{
-		IdentityFile: n.cfg.Archives.IdentityFile, RetainLog: a.archiver.RetainLog, ClockOffset: n.cfg.Archives.ClockOffset,
+		IdentityFile: n.cfg.Archives.IdentityFile, RetainLog: a.archiver.RetainLog,
 		Attendants: []func(context.Context, *replica.Replica){a.archiver.Attend, a.standbys.Attend},
 	}
 	n.admin.Archives, n.admin.Standbys = &a.archiver, &a.standbys
@@ -56,6 +61,8 @@ func (n *Node) registerArchives(ops peer.Operations) {
 	n.archiving.archiver.Register(ops)
 	n.archiving.standbys.Register(ops)
 	n.replicas.RegisterRestores(ops)
+	n.replicas.RegisterHistories(ops)
+	ops.Handle(clockOp, peerauth.Joiners, n.opClock)
 }
 
 // startArchives also reads the identity file, so that a mistake in it is not first found in a disaster.
@@ -78,7 +85,7 @@ var (
 	archiveEndDesc        = describe("archive_window_end_timestamp_seconds", "The time of the last commit in the archive.", "database")
 	archiveGapsDesc       = describe("archive_gaps", "Breaks in the archived log, up to 20.", "database")
 	standbyLagDesc        = describe("standby_lag_seconds",
-		"Time since the replica database that this server leads last had all of its archive.", "database")
+		"Time since the replica database that this server leads last had all of its archive, or a quiet source was last heard of.", "database")
 	standbyTimeDesc = describe("standby_commit_timestamp_seconds", "The time of the last commit that it has of its source.", "database")
 )
 

@@ -72,6 +72,7 @@ func (s stateCollector) Collect(out chan<- prometheus.Metric) {
 	n.collectLinks(out)
 	n.collectSurvival(gauge)
 	n.collectArchives(gauge)
+	n.collectClock(gauge)
 	n.collectChanges(gauge)
 	gauge(levelDesc, float64(n.local.FormatLevel()))
 	gauge(infoDesc, 1, local.Version, runtime.Version(), n.local.Name(), n.cfg.Region, n.cfg.Zone)

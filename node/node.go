@@ -157,6 +157,7 @@ func (n *Node) Run(ctx context.Context) error {
 		{"join the gossip", func() (func(), error) { return n.openGossip(group, work) }},                // finds the others
 		{"answer the other servers", n.answerServers},                                                   // who know of this one by the gossip, and ask for all of the above
 		{"exchange generations", func() (func(), error) { return n.startGenerations(group, work) }},     // before any group votes
+		{"compare the clocks", func() (func(), error) { return n.startClock(group, work) }},             // before any entry is stamped
 		{"start the controller", func() (func(), error) { return n.startController(group, work) }},      // it bootstraps the catalog
 		{stepSystem, func() (func(), error) { return n.system.Open(gctx, group, work) }},                // needs the others
 		{"settle the cluster keys", func() (func(), error) { return nil, n.settleKeys(gctx) }},          // asks the cluster it has joined

@@ -23,7 +23,7 @@ import (
 // joinerOperations are all that a server may call before it is enabled. Every other operation, present or future, must
 // refuse it. Add one only if it neither carries graph data nor changes state.
 var joinerOperations = []string{
-	"built-in-key", "agree", "release", "found", "votes", "status", "members", "leader", "led", "leads",
+	"built-in-key", "agree", "release", "found", "votes", "status", "members", "leader", "led", "leads", "clock",
 }
 
 // testPeer speaks the protocol between servers to one server of a test.

@@ -4,10 +4,12 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"time"
 
 	"graticule/catalog/export"
+	"graticule/internal/host"
 	"graticule/internal/objectstore"
 	"graticule/replication/archive"
 	"graticule/replication/backup"
@@ -45,6 +47,12 @@ func readArchivedSystem(ctx context.Context, a *archive.Archive, until archive.U
 	}
 	if err := c.Ending.Covers(until); err != nil {
 		return archive.Base{}, nil, fmt.Errorf("archive %s: %w", a, err)
+	}
+	// Each change is a base, so the next one is where a restore to a time stops.
+	if i := slices.IndexFunc(c.Bases, func(b archive.Base) bool { return !until.Allows(b) }); i >= 0 && !until.Time.IsZero() {
+		if err := c.Status.CheckStop(until, c.Bases[i].Index, c.Bases[i].Time, host.FromContext(ctx).Now()); err != nil {
+			return archive.Base{}, nil, fmt.Errorf("archive %s: %w", a, err)
+		}
 	}
 	var content []byte
 	err = a.ReadBase(ctx, bases[0], keys, nil, func(r io.Reader) (err error) {

@@ -32,6 +32,8 @@ type inspection struct {
 	Encrypted bool             `json:"encrypted"`
 	Fenced    bool             `json:"fenced"`
 	Ended     archive.Ending   `json:"ended,omitzero"`
+	Heard     time.Time        `json:"lastHeard,omitzero"`
+	Ahead     []archive.Ahead  `json:"clockAhead,omitempty"`
 	Bases     int              `json:"bases"`
 	Segments  int              `json:"segments"`
 	Bytes     int64            `json:"bytes"`
@@ -110,6 +112,7 @@ func survey(ctx context.Context, a *archive.Archive) (*archive.Contents, inspect
 		return nil, found, err
 	}
 	found.Bases, found.Segments, found.Ended = len(c.Bases), len(c.Segments), c.Ending
+	found.Heard, found.Ahead = c.Status.Time, c.Status.Ahead
 	for _, b := range c.Bases {
 		found.Bytes, found.Encrypted = found.Bytes+b.Size, b.Keys != 0
 	}
@@ -162,6 +165,12 @@ func (found *inspection) print(out io.Writer, format string) error {
 	}
 	if found.Ended.Err() != nil {
 		line("No longer written since %s, because %s", archive.FormatTime(found.Ended.Time), found.Ended.Reason)
+	}
+	if !found.Heard.IsZero() {
+		line("The source was last heard of at %s", archive.FormatTime(found.Heard))
+	}
+	for _, a := range found.Ahead {
+		line("A clock was ahead: at %s, transaction %d bore the time %s", archive.FormatTime(a.Seen), a.Index, archive.FormatTime(a.Stamp))
 	}
 	for i, w := range found.Windows {
 		line("Restorable from transaction %d (%s) to %d (%s)",

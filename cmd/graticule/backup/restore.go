@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"graticule/catalog"
 	"graticule/catalog/export"
 	"graticule/cmd/graticule/internal/httpclient"
 	"graticule/internal/objectstore"
@@ -27,6 +29,8 @@ type restoreOptions struct {
 	replace                 []string
 	primaries, secondaries  int
 	dryRun, ignorePlacement bool
+	acceptLoss, fromBackups bool
+	regions                 []string
 	as, archiveURI          string
 	identityFile            string
 	progress                time.Duration
@@ -36,11 +40,10 @@ type restoreOptions struct {
 	log   io.Writer
 }
 
-// source is a cluster to rebuild.
-type source struct {
-	system   *export.System
-	seeds    map[string]string // by database
-	archived bool              // the seeds are archives
+// session is a server of the cluster that is restored to.
+type session interface {
+	SystemWithNotes(ctx context.Context, statement string, parameters map[string]any) ([]httpclient.Row, []httpclient.Note, error)
+	Call(ctx context.Context, method, target string, jsonBody []byte, out any) error
 }
 
 // RestoreCommand returns `graticule restore`.
@@ -55,6 +58,7 @@ Given the archive of system or a folder of backups, it rebuilds a cluster:
 creates each database from its archive or newest backup, with the topology it had, then restores system: users with
 their passwords, roles, privileges, aliases and triggers, replacing those of the same name. With names, restores only those.
 
+It fails if it had to skip a database, or if an archive may end before --until.
 The servers read the backups themselves, so they need access to the bucket or folder too.`,
 		Example: "  graticule restore --from-path s3://bucket/orders --until 2026-03-01T12:00:00Z --as orders-before\n" +
 			"  graticule restore --from-path s3://bucket/prod --to db1:7474 --replace neo4j",
@@ -76,6 +80,9 @@ The servers read the backups themselves, so they need access to the bucket or fo
 	f.IntVar(&o.primaries, "primaries", -1, "primaries of each database; -1 keeps what it had")
 	f.IntVar(&o.secondaries, "secondaries", -1, "secondaries of each database; -1 keeps what it had")
 	f.BoolVar(&o.ignorePlacement, "ignore-placement", false, "drop survival goals, allowed regions and secondaries per region")
+	f.StringSliceVar(&o.regions, "allowed-regions", nil, "regions that may hold each database; by default those that it had")
+	f.BoolVar(&o.fromBackups, "from-backups", false, "rebuild from the backups in the folder, although it holds an archive of system")
+	f.BoolVar(&o.acceptLoss, "accept-data-loss", false, "replace a database whose archive is behind, and succeed despite a skipped or short one")
 	f.BoolVar(&o.dryRun, "dry-run", false, "print which files would be restored, and change nothing")
 	o.login.Register(f)
 	return cmd
@@ -101,7 +108,7 @@ func (o *restoreOptions) run(ctx context.Context, out io.Writer, names []string)
 	case o.as != "" || o.archiveURI != "":
 		err = fmt.Errorf("--as and --archive-uri need the archive of one database, which %s is not", o.from)
 	case a != nil:
-		from, err = o.archivedCluster(ctx, a)
+		from, err = o.archivedCluster(ctx, a, out)
 	default:
 		from, err = o.backedUpCluster(ctx)
 	}
@@ -111,113 +118,15 @@ func (o *restoreOptions) run(ctx context.Context, out io.Writer, names []string)
 	return o.rebuild(ctx, out, server, from, names)
 }
 
-func (o *restoreOptions) backedUpCluster(ctx context.Context) (*source, error) {
-	newest, err := o.newestBackups(ctx)
-	if err != nil {
-		return nil, err
-	}
-	file, err := objectstore.Open(ctx, newest[systemDatabase])
-	system, err := readSystem(file, err, o.keys)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", newest[systemDatabase], err)
-	}
-	return &source{system: system, seeds: newest}, nil
-}
-
-func (o *restoreOptions) rebuild(ctx context.Context, out io.Writer, server *httpclient.Client, from *source, names []string) error {
-	system, newest := from.system, from.seeds
-	databases, err := selectDatabases(from, names, out)
-	if err != nil {
-		return err
-	}
-	if _, err := o.checkConflicts(ctx, server, databases); err != nil {
-		return err
-	}
-	for _, d := range databases {
-		_, _ = fmt.Fprintf(out, "%s: from %s\n", d.Name, newest[d.Name])
-		if o.dryRun {
-			continue
-		}
-		if err := o.restoreDatabase(ctx, out, server, d, from); err != nil {
-			return fmt.Errorf("restore %s: %w", d.Name, err)
-		}
-	}
-	if len(names) > 0 && !containsName(names, systemDatabase) {
-		for _, d := range databases {
-			if len(d.Triggers) > 0 {
-				_, _ = fmt.Fprintf(out, "%s: it lacks its triggers until system is restored too\n", d.Name)
-			}
-		}
-		return nil
-	}
-	// Last, because aliases need their targets and the password in use may be replaced.
-	_, _ = fmt.Fprintf(out, "system: %d users, %d roles and %d aliases from %s\n",
-		len(system.Users), len(system.Roles), len(system.Aliases), newest[systemDatabase])
-	if o.dryRun {
-		return nil
-	}
-	return restoreSystem(ctx, server, system, out)
-}
-
 func containsName(names []string, name string) bool {
 	return slices.ContainsFunc(names, func(n string) bool { return strings.EqualFold(n, name) })
 }
 
-// newestBackups returns the location of each database's newest backup.
-func (o *restoreOptions) newestBackups(ctx context.Context) (map[string]string, error) {
-	if o.point.Txn != 0 {
-		return nil, fmt.Errorf("--until %q: expected a time such as 2026-03-01T12:00:00Z, since %s is no archive", o.until, o.from)
-	}
-	folder, err := objectstore.OpenFolder(ctx, o.from)
-	if err != nil {
-		return nil, err
-	}
-	files, err := listBackups(ctx, folder)
-	if err != nil {
-		return nil, err
-	}
-	newest := map[string]string{}
-	for _, f := range files {
-		if newest[f.database] == "" && (o.until == "" || !f.taken.After(o.point.Time)) {
-			newest[f.database] = folder.Locate(f.name)
-		}
-	}
-	if newest[systemDatabase] == "" {
-		return nil, fmt.Errorf("%s has no matching backup of system, which `graticule backup --all` writes; "+
-			"a single file is restored by CREATE DATABASE with a seedURI", o.from)
-	}
-	return newest, nil
-}
-
-func selectDatabases(from *source, names []string, out io.Writer) ([]export.Database, error) {
-	system, newest := from.system, from.seeds
-	known := []string{systemDatabase}
-	var selected []export.Database
-	for _, d := range system.Databases {
-		known = append(known, d.Name)
-		switch {
-		case len(names) > 0 && !containsName(names, d.Name):
-		case newest[d.Name] != "":
-			selected = append(selected, d)
-		case from.archived && len(names) == 0:
-			_, _ = fmt.Fprintf(out, "skipped database %s: it was not archived\n", d.Name)
-		case d.Offline && len(names) == 0:
-			_, _ = fmt.Fprintf(out, "skipped database %s: it was stopped and has no backup\n", d.Name)
-		default:
-			return nil, fmt.Errorf("database %s has no backup; name the others, and system, to go on without it", d.Name)
-		}
-	}
-	for _, name := range names {
-		if !containsName(known, name) {
-			return nil, fmt.Errorf("the cluster had no database %s; it had %s", name, strings.Join(known, ", "))
-		}
-	}
-	return selected, nil
-}
-
 // checkConflicts fails before anything is changed. It returns the databases that will be replaced.
-func (o *restoreOptions) checkConflicts(ctx context.Context, server *httpclient.Client, databases []export.Database) (replaced []string, _ error) {
-	existing, err := server.WithIdleTimeout(objectstore.IdleTimeout).System(ctx, "SHOW DATABASES YIELD name", nil)
+func (o *restoreOptions) checkConflicts(ctx context.Context, server session, databases []export.Database) (replaced []string, _ error) {
+	ctx, cancel := context.WithTimeout(ctx, objectstore.IdleTimeout)
+	defer cancel()
+	existing, _, err := server.SystemWithNotes(ctx, "SHOW DATABASES YIELD name", nil)
 	if err != nil {
 		return nil, err
 	}
@@ -245,17 +154,71 @@ func asURI(location string) (string, error) {
 	return (&url.URL{Scheme: "file", Path: path}).String(), err
 }
 
-func (o *restoreOptions) restoreDatabase(ctx context.Context, out io.Writer, server *httpclient.Client, d export.Database, from *source) error {
-	options, err := o.seedOptions(from.seeds[d.Name], from.archived)
+// restoreDatabase creates one database of a cluster, and returns in what that has fallen short.
+func (o *restoreOptions) restoreDatabase(
+	ctx context.Context, out io.Writer, server session, d export.Database, from seed,
+) (shortfalls []string, _ error) {
+	if d.Standby.PullURI != "" && o.until == "" {
+		_, _ = fmt.Fprintf(out, "%s: follows %s\n", d.Name, d.Standby.PullURI)
+		_, err := o.create(ctx, out, server, d, standbyOptions(d))
+		if err == nil || from.archive {
+			return nil, err
+		}
+		shortfalls = append(shortfalls, fmt.Sprintf("%s does not follow its source: %v", d.Name, err))
+	}
+	_, _ = fmt.Fprintf(out, "%s: from %s\n", d.Name, from.location)
+	options, err := o.seedOptions(from)
 	if err != nil {
-		return err
+		return nil, err
+	}
+	short, err := o.create(ctx, out, server, d, options)
+	switch {
+	case err != nil || o.dryRun:
+		return nil, err
+	case d.Standby.PullURI != "":
+		_, _ = fmt.Fprintf(out, "%s: it is read-only, and no longer follows %s\n", d.Name, d.Standby.PullURI)
+	case d.Archive.URI != "":
+		_, _ = fmt.Fprintf(out, "%s: it has a new history now, which needs a new archiveURI to be archived\n", d.Name)
+	}
+	if !from.archive && (len(d.Archive.Recipients) > 0 || d.Archive.Retention != 0) {
+		_, _ = fmt.Fprintf(out, "%s: set archiveRecipients and archiveRetention with it; they were %q and %s\n",
+			d.Name, d.Archive.Recipients, cmp.Or(d.Archive.Retention, catalog.DefaultRetention))
+	}
+	if d.Offline { // which is why its archive was silent
+		short = nil
+	}
+	return append(shortfalls, short...), nil
+}
+
+// standbyOptions has a standby follow the same archive again. It has never written its own.
+func standbyOptions(d export.Database) map[string]any {
+	options := map[string]any{"replicaConfig": map[string]any{"pullURI": d.Standby.PullURI, "remote": d.Standby.Remote}}
+	if d.Archive.URI == "" {
+		return options
+	}
+	if options["archiveURI"] = d.Archive.URI; d.Archive.Retention != 0 {
+		options["archiveRetention"] = fmt.Sprintf("PT%dS", int64(d.Archive.Retention.Seconds()))
+	}
+	if len(d.Archive.Recipients) > 0 {
+		options["archiveRecipients"] = d.Archive.Recipients
+	}
+	return options
+}
+
+// create runs the statements that make a database as it was, with options that say where its data comes from.
+func (o *restoreOptions) create(
+	ctx context.Context, out io.Writer, server session, d export.Database, options map[string]any,
+) (shortfalls []string, _ error) {
+	if o.dryRun {
+		return nil, nil
 	}
 	if !o.ignorePlacement {
 		policy, _ := json.Marshal(d.Policy) // plain data, whose keys are the names of the options
 		if err := json.Unmarshal(policy, &options); err != nil {
-			return err
+			return nil, err
 		}
 	}
+	o.addFlags(options, len(d.Policy.AllowedRegions) > 0, containsName(o.replace, d.Name))
 	if d.Capture != "" {
 		options["txLogEnrichment"] = d.Capture
 	}
@@ -265,18 +228,29 @@ func (o *restoreOptions) restoreDatabase(ctx context.Context, out io.Writer, ser
 	if kept := d.ChangeRetention.Bytes; kept != 0 {
 		options["cdcRetentionSize"] = fmt.Sprint(kept)
 	}
-	for _, statement := range o.statements(d) {
-		if err := o.administer(ctx, out, server, statement+waitClause, map[string]any{"name": d.Name, "options": options}); err != nil {
-			return err
+	_, follows := options["replicaConfig"]
+	for _, statement := range o.statements(d, follows) {
+		short, err := o.administer(ctx, out, server, statement+waitClause, map[string]any{"name": d.Name, "options": options})
+		if shortfalls = append(shortfalls, short...); err != nil {
+			return nil, err
 		}
 	}
-	if d.Archive.URI != "" {
-		_, _ = fmt.Fprintf(out, "%s: it has a new history now, which needs a new archiveURI to be archived\n", d.Name)
-	}
-	return nil
+	return shortfalls, nil
 }
 
-func (o *restoreOptions) statements(d export.Database) []string {
+// addFlags adds to the options of a new database what the flags say of its regions and of a loss.
+func (o *restoreOptions) addFlags(options map[string]any, hadRegions, replaces bool) {
+	if len(o.regions) > 0 {
+		options["allowedRegions"] = o.regions
+	} else if o.ignorePlacement && hadRegions {
+		options["allowedRegions"] = nil // or it would take those of its archive
+	}
+	if o.acceptLoss && replaces {
+		options["acceptDataLoss"] = true
+	}
+}
+
+func (o *restoreOptions) statements(d export.Database, follows bool) []string {
 	if o.primaries >= 0 {
 		d.Primaries = o.primaries
 	}
@@ -287,13 +261,16 @@ func (o *restoreOptions) statements(d export.Database) []string {
 	if containsName(o.replace, d.Name) {
 		create = "CREATE OR REPLACE"
 	}
+	if follows {
+		create += " REPLICA"
+	}
 	statements := []string{
 		fmt.Sprintf("%s DATABASE $name TOPOLOGY %d PRIMARIES %d SECONDARIES OPTIONS $options", create, d.Primaries, d.Secondaries),
 	}
 	if d.Language != 0 {
 		statements = append(statements, fmt.Sprintf("ALTER DATABASE $name SET DEFAULT LANGUAGE CYPHER %d", d.Language))
 	}
-	if d.ReadOnly {
+	if d.ReadOnly && !follows {
 		statements = append(statements, "ALTER DATABASE $name SET ACCESS READ ONLY")
 	}
 	if d.Offline {
@@ -302,13 +279,14 @@ func (o *restoreOptions) statements(d export.Database) []string {
 	return statements
 }
 
-func restoreSystem(ctx context.Context, server *httpclient.Client, system *export.System, out io.Writer) error {
+func restoreSystem(ctx context.Context, server session, system *export.System, out io.Writer) error {
 	body, err := system.Encode()
 	if err != nil {
 		return err
 	}
 	var reply struct{ Skipped []string }
-	server = server.WithIdleTimeout(objectstore.IdleTimeout)
+	ctx, cancel := context.WithTimeout(ctx, objectstore.IdleTimeout)
+	defer cancel()
 	if err := server.Call(ctx, http.MethodPost, "db/system/restore", body, &reply); err != nil {
 		return fmt.Errorf("restore system: %w", err)
 	}

@@ -112,6 +112,15 @@ groups:
         annotations:
           summary: "The standby {{ $labels.database }} is over a minute behind its archive."
           runbook: docs/alerts.md#graticulestandbybehind
+      - alert: GraticuleClockSkew
+        expr: >-
+          max by (instance) (abs(graticule_clock_skew_seconds)) > 5
+          or max by (instance) (graticule_commit_time_ahead_seconds) > 5
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} is far from the others, or from the time of its last commit."
+          runbook: docs/alerts.md#graticuleclockskew
       - alert: GraticuleSurvivalGoalMissed
         expr: min by (database) (graticule_survives) < max by (database) (graticule_survival_goal)
         for: 10m

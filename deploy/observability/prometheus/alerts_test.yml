@@ -276,3 +276,16 @@ tests:
             exp_annotations:
               summary: The standby orders is over a minute behind its archive.
               runbook: docs/alerts.md#graticulestandbybehind
+  - interval: 1m
+    input_series:
+      - series: 'graticule_clock_skew_seconds{instance="a"}'
+        values: 0x20 -60x39
+    alert_rule_test:
+      - {alertname: GraticuleClockSkew, eval_time: 20m, exp_alerts: []}
+      - alertname: GraticuleClockSkew
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations:
+              summary: The clock of a is far from the others, or from the time of its last commit.
+              runbook: docs/alerts.md#graticuleclockskew

@@ -69,6 +69,7 @@ var places = []place{
 	{"node/internal/commitid", 6, 0},
 	{"node/internal/generation", 6, 0},
 	{"node/internal/rejoin", 6, 0},
+	{"node/internal/wallclock", 6, 0},
 	{"node/internal/scrub", 6, 0},
 	{"node/internal/cdc", 6, 0},
 	{"node/internal/lifecycle", 6, 0},

@@ -65,12 +65,16 @@ func (a *administration) do(cmd ast.Command) (outcome, error) {
 	case *ast.AlterDatabase:
 		return a.alterWithArchives(cmd)
 	case *ast.DropDatabase:
-		a.flushOnce(a.state.Database(a.name(cmd.Name)))
-		return a.dropDatabase(cmd)
+		out, err := a.dropDatabase(cmd)
+		if err == nil {
+			err = a.refuseLoss(a.state.Database(a.name(cmd.Name)), "delete", "remove its option "+optionArchive+" first")
+		}
+		return out, err
 	case *ast.StartDatabase:
+		a.beforeStart(a.state.Find(a.name(cmd.Name)))
 		return a.setOffline(cmd.Name, cmd.Wait, false)
 	case *ast.StopDatabase:
-		a.flushOnce(a.state.Find(a.name(cmd.Name)))
+		a.beforeStop(a.state.Find(a.name(cmd.Name)))
 		return a.setOffline(cmd.Name, cmd.Wait, true)
 	case *ast.CreateAlias:
 		return a.createAlias(cmd)

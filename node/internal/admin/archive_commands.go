@@ -1,7 +1,9 @@
 package admin
 
 import (
+	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -28,10 +30,16 @@ const (
 // archiving is what a step remembers of archives.
 type archiving struct {
 	seed     replica.Seed // what the options add to the seedURI
+	seedURI  string
+	source   *archiver.Source // of the archive there
 	restored *archive.Result
 	checked  bool // the location is free and writable
-	flushed  bool
-	behind   []status.Notification // if that has failed
+
+	flushed     string // id of the database whose archive was waited for
+	caughtUp    bool
+	weighed     string // id of the database that refuseLoss has passed
+	acceptsLoss bool
+	behind      []status.Notification
 }
 
 // mayArchive refuses a feature to those who may not use the server's credentials, and below its format level.
@@ -47,45 +55,59 @@ func (a *administration) mayArchive(feature string) error {
 // createWithArchives is createDatabase with the options about archives.
 func (a *administration) createWithArchives(cmd *ast.CreateDatabase) (outcome, error) {
 	plain, given, others := *cmd, map[string]graph.Value{}, graph.NewMap(0)
-	seeded := false
-	if options := literal(cmd.Options, a.params); options.Kind() == graph.KindMap {
-		for i := range options.AsMap().Len() {
-			key, v := options.AsMap().At(i)
-			if seeded = seeded || strings.EqualFold(key, "seedURI"); archiveOption(key) != "" {
-				given[archiveOption(key)] = v
-			} else {
-				others.Put(key, v)
-			}
+	seed, seeded := "", false
+	options := literal(cmd.Options, a.params)
+	for i := 0; options.Kind() == graph.KindMap && i < options.AsMap().Len(); i++ {
+		key, v := options.AsMap().At(i)
+		if strings.EqualFold(key, "seedURI") {
+			seed, seeded = textOf(v), true
+		}
+		if archiveOption(key) != "" {
+			given[archiveOption(key)] = v
+		} else {
+			others.Put(key, v)
 		}
 	}
 	old := a.state.Database(a.name(cmd.Name))
-	if cmd.OrReplace {
-		a.flushOnce(old)
-	}
-	if len(given) == 0 && !cmd.Replica {
-		return a.noteRestored(a.createDatabase(cmd))
-	}
-	config, standby, err := a.readCreateOptions(cmd, given, seeded)
-	if err != nil {
-		return outcome{}, err
-	}
-	if cmd.Replica {
-		others.Put("seedURI", graph.String(standby.PullURI))
-	}
-	// Before a restore, which takes long.
-	if old == nil || cmd.OrReplace {
-		if err := a.checkSuccessor(config.URI, old); err != nil {
+	var config catalog.Archive
+	var standby catalog.Standby
+	var err error
+	if len(given) > 0 || cmd.Replica {
+		if config, standby, err = a.readCreateOptions(cmd, given, seeded); err != nil {
 			return outcome{}, err
 		}
+		plain.Options = &ast.Literal{Value: graph.MapOf(others)}
 	}
-	plain.Options = &ast.Literal{Value: graph.MapOf(others)}
-	out, err := a.noteRestored(a.createDatabase(&plain))
-	if d := out.database; err == nil && d != nil { // which the command points to
-		if d.Archive = config; cmd.Replica {
+	if cmd.Replica {
+		seed = standby.PullURI
+		others.Put("seedURI", graph.String(seed))
+	}
+	var h inheritance
+	if old == nil || cmd.OrReplace {
+		if err := a.checkSuccessor(config.URI, old); err != nil { // before a restore, which takes long
+			return outcome{}, err
+		}
+		if seed != "" && !cmd.Composite {
+			h = inherit(a.describe(seed).Settings, old, regions(a.state))
+			if len(h.triggers) > 0 && plain.Language == 0 { // which they are written in
+				plain.Language = old.Language
+			}
+			a.inheritOptions(&plain, others, &h)
+		} else if old != nil && config.URI != "" { // it has no data yet, but would have it archived in plain text
+			h.Recipients, h.Retention = old.Archive.Recipients, old.Archive.Retention
+		}
+	}
+	out, err := a.createDatabase(&plain)
+	if err == nil && cmd.OrReplace {
+		err = a.refuseLoss(old, "replace", remedyOption)
+	}
+	if d := out.database; err == nil && d != nil && !cmd.Composite { // which the command points to
+		if d.Archive, d.Triggers = a.inheritArchive(config, given, &h), h.triggers; cmd.Replica {
 			standby.History = a.step.archiving.restored.Owner.History
 			d.Standby, d.ReadOnly = standby, true
 		}
-		out.awaitsArchive = cmd.Wait.Wait || d.Seeder != ""
+		out.awaitsArchive = config.URI != "" && (cmd.Wait.Wait || d.Seeder != "")
+		out.notes = append(out.notes, a.restoreNotes(d.Name, h.dropped)...)
 	}
 	return out, err
 }
@@ -98,8 +120,12 @@ func (a *administration) readCreateOptions(
 	}
 	until, limited := given[optionUntil]
 	_, configured := given[optionReplica]
+	accept, decided := given[optionAcceptLoss]
+	a.step.archiving.acceptsLoss = accept.Kind() == graph.KindBool && accept.AsBool()
 	seed := &a.step.archiving.seed
 	switch {
+	case decided && accept.Kind() != graph.KindBool:
+		err = invalidArgument("'%s' must be true or false, not %s.", optionAcceptLoss, textOf(accept))
 	case cmd.Composite:
 		err = invalidArgument("A composite database has no data to archive or restore. Give the options to its constituents.")
 	case cmd.Replica && (seeded || limited):
@@ -118,13 +144,6 @@ func (a *administration) readCreateOptions(
 		config, err = withArchiveOptions(config, given)
 	}
 	return config, standby, err
-}
-
-func (a *administration) noteRestored(out outcome, err error) (outcome, error) {
-	if r := a.step.archiving.restored; r != nil && err == nil {
-		out.notes = append(out.notes, notice.Restored(r.String()))
-	}
-	return out, err
 }
 
 // checkLocation refuses a URI that belongs to another database than the one with an id, or that cannot be written.
@@ -176,11 +195,14 @@ func (a *administration) alterWithArchives(cmd *ast.AlterDatabase) (outcome, err
 		}
 		alone := len(plain.Options) == 0 && cmd.Topology == nil && cmd.Access == "" && cmd.Language == 0
 		if alone && strings.EqualFold(a.name(cmd.Name), local.SystemGroup) {
-			config, err := a.alterArchive(systemDefinition(a.state), archiver.SystemOwner(a.state), options)
+			owner := archiver.SystemOwner(a.state.ClusterAs(a.n.CloneName))
+			config, notes, err := a.alterArchive(systemDefinition(a.state), owner, options)
 			if err != nil {
 				return outcome{}, err
 			}
-			return a.change(catalog.Command{SystemArchive: &config})
+			out, err := a.change(catalog.Command{SystemArchive: &config})
+			out.notes = notes
+			return out, err
 		}
 		if a.isComposite(cmd.Name) {
 			return outcome{}, invalidArgument("A composite database has no data to archive. Give the options to its constituents.")
@@ -195,9 +217,11 @@ func (a *administration) alterWithArchives(cmd *ast.AlterDatabase) (outcome, err
 		return outcome{}, invalidArgument("Database '%s' is a replica database. dbms.promoteReplicaDatabase makes it writable.", d.Name)
 	}
 	before := d.Archive.URI
-	if d.Archive, err = a.alterArchive(d, archiver.OwnerOf(a.state, d), options); err != nil {
+	config, notes, err := a.alterArchive(d, a.ownerOf(d), options)
+	if err != nil {
 		return outcome{}, err
 	}
+	d.Archive, out.notes = config, append(out.notes, notes...)
 	a.keepTriggerLanguages(d)
 	a.reseal(d)
 	out.fences = cmd.Access == "READ ONLY"
@@ -205,27 +229,40 @@ func (a *administration) alterWithArchives(cmd *ast.AlterDatabase) (outcome, err
 	return out, nil
 }
 
-func (a *administration) alterArchive(d *catalog.Database, owner archive.Owner, options []ast.DatabaseOption) (catalog.Archive, error) {
-	config, given := d.Archive, map[string]graph.Value{}
+// alterArchive applies SET OPTION and REMOVE OPTION. Each changes only the option that it names.
+func (a *administration) alterArchive(
+	d *catalog.Database, owner archive.Owner, options []ast.DatabaseOption,
+) (config catalog.Archive, notes []status.Notification, err error) {
+	config = d.Archive
+	given, decidesEncryption := map[string]graph.Value{}, false
 	for _, o := range options {
-		switch name := archiveOption(o.Key); {
-		case name == optionUntil || name == optionReplica:
-			return config, invalidArgument("'%s' can only be given when a database is created.", name)
+		name := archiveOption(o.Key)
+		decidesEncryption = decidesEncryption || name == optionRecipients
+		switch {
+		case name == optionUntil || name == optionReplica || name == optionAcceptLoss:
+			return config, nil, invalidArgument("'%s' can only be given when a database is created.", name)
 		case o.Value != nil:
 			given[name] = literal(o.Value, a.params)
 		case name == optionArchive:
-			config = catalog.Archive{}
+			config.URI, config.Begun = "", false
 		case name == optionRetention:
 			config.Retention = 0
 		default:
 			config.Recipients = nil
 		}
 	}
-	config, err := withArchiveOptions(config, given)
-	if err == nil && config.URI != d.Archive.URI {
-		err = a.checkLocation(config.URI, d.ID, owner)
+	if config, err = withArchiveOptions(config, given); err != nil || config.URI == d.Archive.URI {
+		return config, nil, err
 	}
-	return config, err
+	if config, dropped := a.withoutDormant(config); len(dropped) > 0 {
+		return config, a.restoreNotes(d.Name, dropped), nil
+	}
+	err = a.checkLocation(config.URI, d.ID, owner)
+	if err == nil && config.URI != "" && len(config.Recipients) == 0 && !decidesEncryption && a.describe(config.URI).Encrypted {
+		err = invalidArgument("The archive at '%s' is encrypted. Set '%s' with it, or set that to [] to go on in plain text.",
+			config.URI, optionRecipients)
+	}
+	return config, nil, err
 }
 
 // archivesNow reports whether a database has an uploader.
@@ -233,24 +270,10 @@ func archivesNow(d *catalog.Database) bool {
 	return d != nil && d.Archive.URI != "" && !d.IsStandby() && !d.Offline
 }
 
-// flushOnce gives the archive of a database time to catch up, before that is closed or its archive is read.
-func (a *administration) flushOnce(d *catalog.Database) {
-	committed, _ := a.n.Catalog.State()
-	if d == nil || a.step.archiving.flushed || !archivesNow(committed.ByID(d.ID)) {
-		return
-	}
-	a.step.archiving.flushed = true
-	ctx, cancel := context.WithTimeout(a.ctx, archiveWait)
-	defer cancel()
-	if _, err := a.n.Archives.Await(ctx, committed.ByID(d.ID), true); err != nil {
-		a.n.Log.Warn("an archive may lack the last commits", "database", d.Name, "error", err)
-		a.step.archiving.behind = []status.Notification{notice.ArchiveBehind(d.Name, err.Error())}
-	}
-}
-
 // fetchSource has a seed fetched, with what the options say of archives.
 func (a *administration) fetchSource(d *catalog.Database, seed replica.Seed) (err error) {
 	if uri, err := archiveURI("seedURI", graph.String(seed.URI)); err == nil && !seed.Confined {
+		a.step.archiving.seedURI = uri
 		for _, source := range a.state.Databases {
 			if source.Archive.URI == uri {
 				a.flushOnce(source)
@@ -300,7 +323,7 @@ func (c *commander) awaitArchivesOf(ctx context.Context, steps []*step) error {
 
 // recreateWithArchives is anew with the options about archives. The new database is another history, so it needs
 // another location. Without one it keeps the old, whose refusal raises the alert.
-func (a *administration) recreateWithArchives(name string, options *graph.Map) (d *catalog.Database, err error) {
+func (a *administration) recreateWithArchives(name string, options *graph.Map) (*catalog.Database, []status.Notification, error) {
 	given, others := map[string]graph.Value{}, graph.NewMap(0)
 	for i := range options.Len() {
 		if key, v := options.At(i); archiveOption(key) == key && key != optionReplica {
@@ -309,29 +332,39 @@ func (a *administration) recreateWithArchives(name string, options *graph.Map) (
 			others.Put(key, v)
 		}
 	}
-	var config catalog.Archive
-	if old := a.state.Find(name); old != nil {
-		config = old.Archive
-	}
+	old := a.state.Find(name)
+	config := cmp.Or(old, &catalog.Database{}).Archive
+	config.Begun = false
+	_, seeded := others.Get("seedURI")
+	_, moved := given[optionArchive]
 	if len(given) > 0 {
-		_, seeded := others.Get("seedURI")
-		until := map[string]graph.Value{}
-		if v, ok := given[optionUntil]; ok {
-			until[optionUntil] = v
-		}
-		if _, _, err = a.readCreateOptions(&ast.CreateDatabase{}, until, seeded); err == nil {
+		once := maps.Clone(given)
+		maps.DeleteFunc(once, func(key string, _ graph.Value) bool { return key != optionUntil && key != optionAcceptLoss })
+		_, _, err := a.readCreateOptions(&ast.CreateDatabase{}, once, seeded)
+		if err == nil {
 			config, err = withArchiveOptions(config, given)
 		}
-		if _, moved := given[optionArchive]; moved && err == nil {
-			err = a.checkSuccessor(config.URI, a.state.Find(name))
+		if moved && err == nil {
+			err = a.checkSuccessor(config.URI, old)
 		}
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 	}
-	if d, err = a.anew(name, others); err == nil {
-		d.Archive = config
-		a.reseal(d)
+	d, err := a.anew(name, others)
+	if err == nil && seeded { // a copy of a replica has all that the archive has
+		err = a.refuseLoss(old, "recreate", remedyOption)
 	}
-	return d, err
+	if err != nil {
+		return nil, nil, err
+	}
+	var h inheritance
+	if old.IsStandby() {
+		h.dropped = append(h.dropped, optionReplica+", so that it no longer follows "+old.Standby.PullURI)
+	} else if config.URI != "" && !moved {
+		h.dropped = append(h.dropped, "its archive: it has a new history now, which needs a new "+optionArchive+" to be archived")
+	}
+	d.Archive = a.inheritArchive(config, given, &h)
+	a.reseal(d)
+	return d, append(a.restoreNotes(d.Name, h.dropped), a.step.archiving.behind...), nil
 }

@@ -14,13 +14,14 @@ import (
 	"graticule/replication/backup"
 )
 
-// The options of a database that are about archives. The last two are given only when it is created.
+// The options of a database that are about archives. The last three are given only when it is created.
 const (
 	optionArchive    = "archiveURI"
 	optionRetention  = "archiveRetention"
 	optionRecipients = "archiveRecipients"
 	optionUntil      = "seedRestoreUntil"
 	optionReplica    = "replicaConfig"
+	optionAcceptLoss = "acceptDataLoss"
 )
 
 const (
@@ -31,7 +32,7 @@ const (
 
 // archiveOption returns the proper spelling of such an option; "" for any other key.
 func archiveOption(key string) string {
-	for _, name := range []string{optionArchive, optionRetention, optionRecipients, optionUntil, optionReplica} {
+	for _, name := range []string{optionArchive, optionRetention, optionRecipients, optionUntil, optionReplica, optionAcceptLoss} {
 		if strings.EqualFold(key, name) {
 			return name
 		}
@@ -58,7 +59,8 @@ func withArchiveOptions(c catalog.Archive, given map[string]graph.Value) (_ cata
 			return c, err
 		}
 	}
-	if c.URI == "" && (c.Retention != 0 || c.Recipients != nil) {
+	_, retains := given[optionRetention]
+	if _, encrypts := given[optionRecipients]; c.URI == "" && (retains || encrypts && c.Recipients != nil) {
 		return c, invalidArgument("'%s' and '%s' need '%s'.", optionRetention, optionRecipients, optionArchive)
 	}
 	return c, nil
@@ -93,8 +95,12 @@ func retentionOption(given graph.Value) (time.Duration, error) {
 		optionRetention, textOf(given))
 }
 
+// recipientsOption reads public keys. The empty list asks for no encryption.
 func recipientsOption(v graph.Value) (keys []string, _ error) {
 	list := v.AsListOrNil()
+	if v.Kind() == graph.KindList && len(list) == 0 {
+		return nil, nil
+	}
 	if v.Kind() == graph.KindString {
 		list = []graph.Value{v}
 	}
@@ -158,6 +164,8 @@ func replicaOption(v graph.Value) (s catalog.Standby, err error) {
 func showArchiveOptions(options *graph.Map, c catalog.Archive, s catalog.Standby) {
 	if c.URI != "" {
 		options.Put(optionArchive, graph.String(c.URI))
+	}
+	if c.URI != "" || c.Retention != 0 {
 		seconds := int64(cmp.Or(c.Retention, catalog.DefaultRetention) / time.Second)
 		options.Put(optionRetention, graph.DurationOf(graph.Duration{Days: seconds / 86400, Seconds: seconds % 86400}))
 	}

@@ -24,6 +24,8 @@ import (
 type Archives interface {
 	Await(ctx context.Context, def *catalog.Database, flush bool) (archived uint64, err error)
 	Check(ctx context.Context, uri string, owner archive.Owner) error
+	Describe(ctx context.Context, uri string) (archiver.Source, error)
+	End(ctx context.Context, def *catalog.Database) (uint64, error)
 	Restores(ctx context.Context) map[string][]replica.Restoring
 	Statuses(ctx context.Context) map[string]archiver.Status
 }
@@ -119,7 +121,7 @@ func (c *commander) archiveStatus(ctx context.Context, _ []graph.Value) (rows []
 		rows = append(rows, []graph.Value{
 			graph.String(d.Name), graph.String(d.Archive.URI), uploader, graph.Bool(st.Restorable), first, timeOrNull(st.From),
 			last, timeOrNull(st.Until), lag, graph.Strings(gaps), graph.Bool(len(d.Archive.Recipients) > 0),
-			textOrNull(cmp.Or(archiveProblem(d, st), st.Warning)),
+			textOrNull(cmp.Or(archiveProblem(d, st), st.Warning, fenceMessage(d))),
 		})
 	}
 	return rows, nil
@@ -250,14 +252,16 @@ func promotionOptions(v graph.Value) (how standby.Promotion, topology map[string
 		switch k, v := v.AsMap().At(i); {
 		case k == "planned" && v.Kind() == graph.KindBool:
 			how.Planned = v.AsBool()
+		case k == optionAcceptLoss && v.Kind() == graph.KindBool:
+			how.AcceptLoss = v.AsBool()
 		case k == "fence" && v.Kind() == graph.KindBool:
 			how.Fence = v.AsBool()
 		case k == "primaries" && v.Kind() == graph.KindInt && v.AsInt() >= 1 && v.AsInt() <= primariesMax,
 			k == "secondaries" && v.Kind() == graph.KindInt && v.AsInt() >= 0 && v.AsInt() <= secondariesMax:
 			topology[k] = int(v.AsInt())
 		default:
-			return how, nil, invalidArgument("The option '%s' is unknown or cannot be %s. There are 'planned' and 'fence' "+
-				"(booleans), 'primaries' and 'secondaries'.", k, textOf(v))
+			return how, nil, invalidArgument("The option '%s' is unknown or cannot be %s. There are 'planned', 'fence' and "+
+				"'acceptDataLoss' (booleans), 'primaries' and 'secondaries'.", k, textOf(v))
 		}
 	}
 	return how, topology, nil

@@ -26,7 +26,9 @@ func (n *Service) Procedures() []*exec.Procedure {
 		if a[1].Kind() == graph.KindMap {
 			options = a[1].AsMap()
 		}
-		return nil, of(c).recreate(c.Context, textOf(a[0]), options)
+		notes, err := of(c).recreate(c.Context, textOf(a[0]), options)
+		c.Notify(notes...)
+		return nil, err
 	}
 	const recreates = "(database :: STRING, options = {} :: MAP)"
 	return []*exec.Procedure{

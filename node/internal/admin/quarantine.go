@@ -6,8 +6,10 @@ import (
 
 	"graticule/cypher/exec"
 	"graticule/graph"
+	"graticule/internal/history"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
+	"graticule/node/internal/replica"
 	"graticule/replication"
 	"graticule/status"
 )
@@ -17,6 +19,7 @@ import (
 const (
 	keepStore    = "keepStateKeepStore"
 	replaceStore = "replaceStateReplaceStore"
+	acceptLoss   = "acceptDataLoss" // a database's only primary leads, although secondaries may have more
 )
 
 // unquarantine is about a copy that cannot be opened. That is tried again each second
@@ -27,14 +30,14 @@ func (n *Service) unquarantine() *exec.Procedure {
 		if a[2].Kind() == graph.KindString {
 			operation = a[2].AsString()
 		}
-		if operation != keepStore && operation != replaceStore {
-			return nil, status.New(status.ArgumentError, "22N04", "The operation '%s' is not available; use '%s' or '%s'.", operation, keepStore, replaceStore)
+		if operation != keepStore && operation != replaceStore && operation != acceptLoss {
+			return nil, status.New(status.ArgumentError, "22N04", "The operation '%s' is not available; use '%s', '%s' or '%s'.", operation, keepStore, replaceStore, acceptLoss)
 		}
-		return nil, n.liftQuarantine(c.Context, textOf(a[0]), textOf(a[1]), operation == replaceStore)
+		return nil, n.liftQuarantine(c.Context, textOf(a[0]), textOf(a[1]), operation)
 	}).ForAdmins()
 }
 
-func (n *Service) liftQuarantine(ctx context.Context, server, database string, replace bool) error {
+func (n *Service) liftQuarantine(ctx context.Context, server, database, operation string) error {
 	state, _ := n.Catalog.State()
 	srv, err := state.Server(server)
 	if err != nil {
@@ -48,12 +51,18 @@ func (n *Service) liftQuarantine(ctx context.Context, server, database string, r
 	if why == "" {
 		return status.New(status.ArgumentError, "51N41", "Database '%s' is not quarantined on server '%s'.", d.Name, srv.Name)
 	}
-	op := "give-up"
-	if !replace {
-		if !strings.HasPrefix(why, replication.ErrStopped.Error()) { // it is tried again anyway
-			return nil
-		}
+	op, diverged := "give-up", strings.HasPrefix(why, history.ErrDiverged.Error())
+	switch behind := strings.HasPrefix(why, replica.ErrPrimaryBehind.Error()); {
+	case behind && operation == acceptLoss:
+		op = replica.OpAcceptLoss
+	case behind, operation == acceptLoss:
+		return invalidArgument("'%s' does not help database '%s' on server '%s': %s.", operation, d.Name, srv.Name, why)
+	case operation == keepStore && !diverged && !strings.HasPrefix(why, replication.ErrStopped.Error()):
+		return nil // it is tried again anyway
+	case operation == keepStore:
 		op = "reopen"
+	case diverged && n.Replicas.MembersOf(ctx, d) == nil:
+		return invalidArgument("Database '%s' has no leader whose side server '%s' could take.", d.Name, srv.Name)
 	}
 	ask := peer.Request{Op: op, Database: d.ID, From: n.ID}
 	if srv.ID == n.ID {

@@ -20,15 +20,17 @@ import (
 // recreate makes a database anew under its name: with a seed, or with what the
 // furthest of its copies has, of those on the seedingServers if some are named. It is
 // for databases that have lost the majority of their primaries.
-func (c *commander) recreate(ctx context.Context, name string, options *graph.Map) error {
-	_, err := c.carryOut(ctx, func(a *administration) (outcome, error) {
-		d, err := a.recreateWithArchives(name, options)
+func (c *commander) recreate(ctx context.Context, name string, options *graph.Map) ([]status.Notification, error) {
+	out, err := c.carryOut(ctx, func(a *administration) (outcome, error) {
+		d, notes, err := a.recreateWithArchives(name, options)
 		if err != nil {
 			return outcome{}, err
 		}
-		return a.change(catalog.Command{CreateDatabase: d, ReplaceExisting: true})
+		out, err := a.change(catalog.Command{CreateDatabase: d, ReplaceExisting: true})
+		out.notes = notes
+		return out, err
 	})
-	return err
+	return out.notes, err
 }
 
 // anew plans the new database and has its seed fetched.
@@ -173,6 +175,9 @@ func furthest(state *catalog.State, d *catalog.Database, all replica.Holdings, f
 	})
 	if len(candidates) == 0 {
 		return "", status.New(invalidServer, "51N50", "Failed to recreate the specified database '%s': no server answers that has a copy of it. Start one, or give a backup as seedURI.", d.Name)
+	}
+	if i := slices.IndexFunc(candidates, func(srv *catalog.Server) bool { return all[srv.ID].Diverged }); i >= 0 && len(candidates) > 1 {
+		return "", status.New(invalidServer, "51N50", "Failed to recreate the specified database '%s': the history on server '%s' has diverged, so no copy has all commits. Name the side to keep as seedingServers.", d.Name, candidates[i].Name)
 	}
 	usable := func(srv *catalog.Server) int {
 		switch {

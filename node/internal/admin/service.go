@@ -62,6 +62,8 @@ type Replicas interface {
 		ctx context.Context, def *catalog.Database, needed []string, use func(context.Context, replica.Holdings) error,
 	) (renew func(context.Context) error, err error)
 	Holdings(ctx context.Context, database string) replica.Holdings
+	LastChange(ctx context.Context, def *catalog.Database) uint64
+	PauseCommits(ctx context.Context, def *catalog.Database, lease time.Duration)
 	MarkChecksum(ctx context.Context, def *catalog.Database) (index uint64, err error)
 	MembersOf(ctx context.Context, d *catalog.Database) []string
 	RegionRTTs(ctx context.Context) map[[2]string]time.Duration

@@ -30,7 +30,7 @@ func (c *commander) describeArchives(ctx context.Context, columns []cypher.ShowC
 		if textOf(row[id]) == local.SystemGroup {
 			d = systemDefinition(state)
 		}
-		if d.Archive.URI == "" && !d.IsStandby() {
+		if d.Archive.URI == "" && d.Archive.Retention == 0 && len(d.Archive.Recipients) == 0 && !d.IsStandby() {
 			continue
 		}
 		if trusted && row[options].Kind() == graph.KindMap {
@@ -45,8 +45,17 @@ func (c *commander) describeArchives(ctx context.Context, columns []cypher.ShowC
 			row[message] = graph.String(standbyMessage(standbys(), d, trusted))
 		case archives()[d.ID].Error != "":
 			row[message] = graph.String("The archive cannot be written" + because(archives()[d.ID].Error, trusted))
+		case d.Fenced:
+			row[message] = graph.String(fenceMessage(d))
 		}
 	}
+}
+
+func fenceMessage(d *catalog.Database) string {
+	if !d.Fenced {
+		return ""
+	}
+	return "The database is read-only: " + d.ReadOnlyReason()
 }
 
 func because(cause string, trusted bool) string {

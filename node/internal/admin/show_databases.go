@@ -11,6 +11,7 @@ import (
 	"graticule/cypher/ast"
 	"graticule/graph"
 	"graticule/graph/temporal"
+	"graticule/internal/history"
 	"graticule/internal/packstream"
 	"graticule/node/internal/local"
 	"graticule/node/internal/replica"
@@ -140,7 +141,9 @@ func (c *commander) copies(state *catalog.State, d *catalog.Database, st map[str
 			current, role = "starting", graph.String("unknown")
 			if why := st[h][local.SystemGroup].Unopened[d.ID]; why != "" {
 				current, message = "quarantined", "The copy cannot be opened, which is tried again each second: "+why
-				if strings.HasPrefix(why, replication.ErrStopped.Error()) {
+				if strings.HasPrefix(why, history.ErrDiverged.Error()) || strings.HasPrefix(why, replica.ErrPrimaryBehind.Error()) {
+					message = "The copy is closed and unchanged, because " + why
+				} else if strings.HasPrefix(why, replication.ErrStopped.Error()) {
 					message = "The copy is closed until the server restarts or dbms.unquarantineDatabase is called: " + why
 				}
 			}

@@ -2,6 +2,7 @@ package archiver
 
 import (
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"graticule/replication/archive"
@@ -13,8 +14,10 @@ type Report struct {
 	URI    string `json:"uri"`
 
 	Started  bool      `json:"started"`  // commits from now on will be restorable
-	Archived uint64    `json:"archived"` // the log is needed only after this index
+	Archived uint64    `json:"archived"` // the last index that was uploaded
 	Until    time.Time `json:"until"`    // of the last commit in the archive
+	// Unconfirmed counts the last of the archived entries whose loss would not be noticed yet.
+	Unconfirmed uint64 `json:"unconfirmed,omitzero"`
 
 	// Restorable is set once a base leads to Archived. First and From describe the oldest base.
 	Restorable bool           `json:"restorable"`
@@ -28,6 +31,9 @@ type Report struct {
 
 const gapsReported = 20
 
+// confirmed returns the index after which the log is still needed.
+func (r Report) confirmed() uint64 { return r.Archived - min(r.Unconfirmed, r.Archived) }
+
 // Status is what one member knows of its archive.
 type Status struct {
 	Report
@@ -39,13 +45,15 @@ type Status struct {
 
 // board holds the reports that one member has received.
 type board struct {
-	uri string
+	uri      string
+	uploader atomic.Pointer[uploader] // of this member; nil while another one uploads
 
-	mu       sync.Mutex
-	latest   Report // of a healthy uploader, if there is one
-	received time.Time
-	healthy  map[string]time.Time // when each server last reported no error
-	archived uint64
+	mu        sync.Mutex
+	latest    Report // of a healthy uploader, if there is one
+	received  time.Time
+	healthy   map[string]time.Time // when each server last reported no error
+	archived  uint64
+	confirmed uint64
 
 	waiting uint64    // an applied index that is not archived
 	since   time.Time // when that was noticed; zero if there is none
@@ -61,7 +69,7 @@ func (b *board) post(r Report, now time.Time) {
 	if r.URI != b.uri { // of a server whose catalog is older or newer
 		return
 	}
-	b.archived = max(b.archived, r.Archived)
+	b.archived, b.confirmed = max(b.archived, r.Archived), max(b.confirmed, r.confirmed())
 	if r.Error == "" {
 		b.healthy[r.Server] = now
 	}
@@ -91,7 +99,7 @@ func (b *board) status(now time.Time) Status {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	s := Status{Report: b.latest, Heard: now.Sub(b.received) < 5*takeOverAfter}
-	if s.Archived = b.archived; b.waiting > b.archived {
+	if s.Archived, s.Unconfirmed = b.archived, b.archived-b.confirmed; b.waiting > b.archived {
 		s.Lag = now.Sub(b.since)
 	}
 	return s

@@ -3,56 +3,21 @@ package archiver
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
 	"graticule/catalog"
 	"graticule/node/internal/local"
+	"graticule/replication"
 	"graticule/replication/archive"
 )
 
-// endingPatience is how long an ending is offered to a bucket that does not take it.
-const endingPatience = 10 * time.Minute
-
-// ending is an archive that a change of the catalog has left without a writer.
-type ending struct {
-	uri    string
-	owner  archive.Owner
-	reason string
-}
-
-// endings returns the archives that were written in one state and are not in a later one.
-func endings(before, after *catalog.State) (all []ending) {
-	if before.Cluster != after.Cluster { // a clone never had them
-		return nil
-	}
-	check := func(was, is catalog.Archive, owner archive.Owner) {
-		switch is.URI {
-		case was.URI:
-		case "":
-			all = append(all, ending{was.URI, owner, "its archiveURI was removed"})
-		default:
-			all = append(all, ending{was.URI, owner, "it has another archiveURI"})
-		}
-	}
-	for _, was := range before.Databases {
-		if configOf(was).URI == "" {
-			continue
-		}
-		switch is, owner := after.Database(was.Name), OwnerOf(before, was); {
-		case is == nil:
-			all = append(all, ending{was.Archive.URI, owner, "it was dropped"})
-		case is.ID != was.ID:
-			all = append(all, ending{was.Archive.URI, owner, "it was replaced or recreated"})
-		default:
-			check(was.Archive, is.Archive, owner)
-		}
-	}
-	if before.SystemArchive.URI != "" {
-		check(before.SystemArchive, after.SystemArchive, SystemOwner(before))
-	}
-	return all
-}
+const (
+	// endingPatience is how long an ending is offered to a bucket that does not take it.
+	endingPatience = 7 * 24 * time.Hour
+	endingPauseMax = 5 * time.Minute
+)
 
 // RunEndings has the leader of the system database record in each archive that its database has left it, until ctx
 // ends. The database's own replicas cannot: they may be stopped or lost by then. An ending that arrives after the
@@ -60,43 +25,77 @@ func endings(before, after *catalog.State) (all []ending) {
 func (s *Service) RunEndings(ctx context.Context) {
 	var writers sync.WaitGroup
 	defer writers.Wait()
-	before, changed := s.Catalog.State()
-	for {
+	var running sync.Map
+	for before, _ := s.Catalog.State(); ; {
+		state, changed := s.Catalog.State()
+		pending, stored := state.Endings, before.Level() >= replication.Level4
+		if !stored { // this server's memory must do
+			pending = state.EndingsSince(before, s.Clock.Now().UnixNano())
+		}
+		for _, e := range pending {
+			if !s.leadsSystem() || e.Cluster != state.ClusterAs(s.CloneName) {
+				continue
+			}
+			if _, busy := running.LoadOrStore(e, true); !busy {
+				writers.Go(func() {
+					defer running.Delete(e)
+					s.recordEnding(ctx, e, slices.Contains(state.Endings, e))
+				})
+			}
+		}
+		var again <-chan time.Time // this server may come to lead
+		if before = state; len(state.Endings) > 0 {
+			again = time.After(local.LookAgain)
+		}
 		select {
 		case <-ctx.Done():
 			return
 		case <-changed:
+		case <-again:
 		}
-		var after *catalog.State
-		after, changed = s.Catalog.State()
-		if g, now := s.System.Group(), time.Now().UTC(); g != nil && g.IsLeader() {
-			for _, e := range endings(before, after) {
-				writers.Go(func() { s.recordEnding(ctx, e, now) })
-			}
-		}
-		before = after
 	}
 }
 
-func (s *Service) recordEnding(ctx context.Context, e ending, at time.Time) {
-	put := func() error {
-		tree, err := s.storage().OpenTree(ctx, e.uri)
-		if err != nil {
-			return err
+func (s *Service) leadsSystem() bool {
+	g := s.System.Group()
+	return g != nil && g.IsLeader()
+}
+
+// recordEnding tries until the ending is written or needless. One that the catalog stores is then removed from it.
+func (s *Service) recordEnding(ctx context.Context, e catalog.Ending, stored bool) {
+	for pause := watchInterval; ; pause = min(2*pause, endingPauseMax) {
+		err := s.putEnding(ctx, e)
+		if !stored && errors.Is(err, archive.ErrNoArchive) { // nothing would tell that it was begun anew
+			return
 		}
-		a, err := archive.OpenAs(ctx, tree, e.owner.History)
-		if errors.Is(err, archive.ErrNoArchive) || errors.Is(err, archive.ErrOtherHistory) { // nothing of it is there
-			return nil
-		} else if err != nil {
-			return err
+		if err != nil && pause == watchInterval && ctx.Err() == nil {
+			s.Log.Warn("an archive that is no longer written is not marked as such yet", "database", e.Name, "archive", e.URI, "error", err)
 		}
-		return a.PutEnding(ctx, archive.Ending{Time: at, Reason: e.reason})
-	}
-	for err := put(); err != nil; err = put() {
-		if time.Since(at) > endingPatience || !local.Sleep(ctx, watchInterval) {
-			s.Log.Warn("an archive that is no longer written could not be marked as such",
-				"database", e.owner.Database, "archive", e.uri, "error", err)
+		if err == nil || s.Clock.Horizon().Sub(time.Unix(0, e.Time)) > endingPatience {
+			break
+		}
+		if !local.Sleep(ctx, pause) {
+			return
+		}
+		if state, _ := s.Catalog.State(); stored && (!s.leadsSystem() || !slices.Contains(state.Endings, e)) {
 			return
 		}
 	}
+	if stored {
+		_ = s.System.Change(ctx, catalog.Command{Ended: &e}) // or all is done again
+	}
+}
+
+func (s *Service) putEnding(ctx context.Context, e catalog.Ending) error {
+	tree, err := s.storage().OpenTree(ctx, e.URI)
+	if err != nil {
+		return err
+	}
+	a, err := archive.OpenAs(ctx, tree, archive.NewOwner(e.Cluster, e.ID, e.Name, e.Incarnation).History)
+	if errors.Is(err, archive.ErrOtherHistory) { // nothing of it is there; an empty place may only be unmounted
+		return nil
+	} else if err != nil {
+		return err
+	}
+	return a.PutEnding(ctx, archive.Ending{Time: time.Unix(0, e.Time).UTC(), Reason: e.Reason})
 }

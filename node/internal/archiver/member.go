@@ -24,9 +24,12 @@ func (s *Service) Attend(ctx context.Context, d *replica.Replica) {
 		state, changed := s.Catalog.State()
 		def := state.ByID(d.Def.ID)
 		if def.ID == "" { // it is dropped, and about to be closed
+			m.leave()
+			m = nil
+			s.left.Delete(d.Def.ID)
 			return
 		}
-		config, owner := configOf(def), OwnerOf(state, def)
+		config, owner := configOf(def), OwnerOf(state.ClusterAs(s.CloneName), def)
 		if m != nil && (m.owner != owner || !continues(m.config, config)) {
 			m.leave()
 			m = nil
@@ -69,9 +72,10 @@ func continues(was, is catalog.Archive) bool {
 	return reflect.DeepEqual(was, is)
 }
 
-// OwnerOf returns the identity under which a database is archived.
-func OwnerOf(state *catalog.State, def *catalog.Database) archive.Owner {
-	return archive.NewOwner(state.Cluster, def.ID, def.Name, def.Incarnation)
+// OwnerOf returns the identity under which a database is archived. cluster is the result of
+// catalog.State.ClusterAs: a clone is another cluster from its first start, before its catalog says so.
+func OwnerOf(cluster string, def *catalog.Database) archive.Owner {
+	return archive.NewOwner(cluster, def.ID, def.Name, def.Incarnation)
 }
 
 // seal has the leader bring the log's seal to the catalog's, and reports whether this replica has no more to do for it.
@@ -82,9 +86,7 @@ func (s *Service) seal(ctx context.Context, d *replica.Replica, def *catalog.Dat
 	if term, leads := d.Group.LeaderReady(); leads {
 		ctx, cancel := context.WithTimeout(ctx, takeOverAfter/2)
 		defer cancel()
-		env := replication.Envelope{
-			Kind: replication.KindSeal, Term: term, Time: time.Now().UnixNano(), Payload: graphstore.EncodeSeal(def.Seal),
-		}
+		env := d.Door.Envelope(replication.KindSeal, term, graphstore.EncodeSeal(def.Seal))
 		_, _, _ = d.Group.Propose(env.Append(nil)).Wait(ctx) // the next pass sees what came of it
 	}
 	return false
@@ -115,12 +117,16 @@ func (m *member) leave() {
 	if m != nil {
 		m.stopUploader()
 		m.senders.Wait()
+		if st := m.board.status(time.Now()); st.Started {
+			m.s.left.Store(m.d.Def.ID, st.Report)
+		}
 		m.s.boards.CompareAndDelete(m.d.Def.ID, m.board)
 	}
 }
 
 func (m *member) stopUploader() {
 	if m.uploader != nil {
+		m.board.uploader.Store(nil)
 		m.stop()
 		m.uploader = nil
 	}
@@ -159,12 +165,16 @@ func (m *member) startUploader(ctx context.Context) {
 	uri := m.config.URI
 	u := &uploader{
 		config: m.config, owner: m.owner, source: &replicaSource{s: m.s, d: m.d}, level: m.s.FormatLevel,
-		location: location{m.s, m.d.Def.ID, uri, m.owner}, interval: segmentInterval,
+		location: location{m.s, m.d.Def.ID, uri, m.owner}, interval: m.s.Interval, clock: &m.s.Clock,
 		fence:   func(ctx context.Context, file string) { m.s.fence(ctx, m.d.Def.ID, file) },
 		log:     m.s.Log.With("database", m.d.Def.Name, "archive", uri),
 		changed: make(chan struct{}, 1), shipped: make(chan struct{}, 1),
 		report: Report{Server: m.s.ID, URI: uri},
 	}
+	if r, ok := m.s.left.Load(m.d.Def.ID); ok && r.(Report).URI == uri {
+		u.lostAfter = r.(Report).confirmed()
+	}
+	m.board.uploader.Store(u)
 	ctx, cancel := context.WithCancel(ctx)
 	var running sync.WaitGroup
 	running.Go(func() { u.run(ctx) })
@@ -194,7 +204,7 @@ func (s *Service) fence(ctx context.Context, database, file string) {
 	if def.ID == "" || def.ReadOnly {
 		return
 	}
-	def.ReadOnly = true
+	def.ReadOnly, def.Fenced = true, state.Level() >= replication.Level4
 	def.Reseal()
 	s.Log.Error("a standby was promoted and has fenced this database, which is now made read-only", "database", def.Name, "file", file)
 	if err := s.System.Change(ctx, catalog.Command{AlterDatabase: &def, Basis: basis}); err != nil && ctx.Err() == nil {

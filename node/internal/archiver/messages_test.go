@@ -10,6 +10,14 @@ import (
 	"graticule/replication/archive"
 )
 
+func TestGoldenMessagesOfLevel4(t *testing.T) {
+	golden.CheckJSON(t, "level4.golden", map[string]any{
+		opReport:         &Report{Archived: 9, Unconfirmed: 2},
+		"restore-result": &archive.Result{Txn: 7, AtEnd: true, Doubt: "quiet", Recipients: []string{"age1"}},
+		"holding":        &replica.Holding{Files: true, Changed: 7, Diverged: true},
+	})
+}
+
 func TestGoldenMessages(t *testing.T) {
 	at := time.Date(2020, 1, 2, 3, 4, 5, 6, time.UTC)
 	report := Report{

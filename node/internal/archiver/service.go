@@ -1,11 +1,13 @@
 package archiver
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"sync"
 	"time"
 
@@ -25,6 +27,7 @@ const (
 	opEntries = "archive-entries"
 	opStatus  = "archive-status"
 	opAwait   = "archive-await"
+	opHurry   = "archive-hurry"
 )
 
 const awaitInterval = 20 * time.Millisecond
@@ -38,6 +41,7 @@ func (s *Service) storage() objectstore.Options {
 type Service struct {
 	Deps
 	boards sync.Map // *board by database id
+	left   sync.Map // by database id, the last Report on an archive that it has left
 }
 
 // Deps is what a Service needs from the rest of the server. It is set once, before first use.
@@ -47,7 +51,8 @@ type Deps struct {
 	Replicas *replica.Set
 	System   System
 	Region   string
-	LogLimit func() int64 // bytes of log that a primary keeps for an archive
+	Interval func() time.Duration // the least time between two segments that are not full
+	LogLimit func() int64         // bytes of log that a primary keeps for an archive
 }
 
 // System is the part of system.Database that this package calls.
@@ -62,6 +67,7 @@ func (s *Service) Register(ops peer.Operations) {
 	ops.Handle(opReport, peerauth.Members, s.serveReport)
 	ops.Handle(opEntries, peerauth.Members, s.serveEntries)
 	ops.Handle(opStatus, peerauth.Members, func(context.Context, peer.Request) (any, error) { return s.Local(), nil })
+	ops.Handle(opHurry, peerauth.Members, s.serveHurry)
 	ops.Handle(opAwait, peerauth.Members, s.serveAwait)
 }
 
@@ -91,7 +97,7 @@ func (s *Service) RetainLog(database string) (after uint64, bytes int64) {
 		return math.MaxUint64, 0
 	}
 	if b := s.board(database); b != nil && b.uri == config.URI {
-		after = b.status(time.Now()).Archived
+		after = b.status(time.Now()).confirmed()
 	}
 	return after, s.LogLimit()
 }
@@ -191,10 +197,20 @@ func (s *Service) serveAwait(ctx context.Context, req peer.Request) (any, error)
 		}
 		target = d.Store.Applied().Index
 	}
-	for {
+	var asking sync.WaitGroup
+	defer asking.Wait()
+	defer cancel()
+	for asked := ""; ; {
 		st := b.status(time.Now())
-		if st.Started && (!want.Flush || st.Restorable && st.Archived >= target) {
-			return st.Archived, nil
+		if st.Started && (!want.Flush || st.Restorable && st.confirmed() >= target) {
+			return st.confirmed(), nil
+		}
+		if want.Flush && st.Server != asked { // one of an earlier release refuses, and never pauses for long
+			asked = st.Server
+			payload, _ := json.Marshal(target) // a number
+			asking.Go(func() {
+				_ = s.Peers.CallAny(ctx, st.Server, peer.Request{Op: opHurry, Database: req.Database, Payload: payload}, new(bool))
+			})
 		}
 		switch {
 		case local.Sleep(ctx, awaitInterval):
@@ -203,9 +219,70 @@ func (s *Service) serveAwait(ctx context.Context, req peer.Request) (any, error)
 		case !st.Restorable:
 			return nil, errors.New("its base is still being uploaded")
 		default:
-			return nil, fmt.Errorf("it has reached transaction %d of %d", st.Archived, target)
+			return nil, fmt.Errorf("it has reached transaction %d of %d", st.confirmed(), target)
 		}
 	}
+}
+
+func (s *Service) serveHurry(_ context.Context, req peer.Request) (any, error) {
+	var index uint64
+	err := json.Unmarshal(req.Payload, &index)
+	if b := s.board(req.Database); b != nil && err == nil {
+		if u := b.uploader.Load(); u != nil {
+			u.hurry(index)
+		}
+	}
+	return true, err
+}
+
+// Source describes the database that an archive is of.
+type Source struct {
+	archive.Settings
+	Known     bool // the settings are; below format level 4 an archive does not record them
+	Encrypted bool // its newest base is
+}
+
+// Describe returns what this server can tell of the source of the archive at a URI.
+func (s *Service) Describe(ctx context.Context, uri string) (source Source, _ error) {
+	state, _ := s.Catalog.State()
+	tree, err := s.storage().OpenTree(ctx, uri)
+	if err != nil {
+		return source, err
+	}
+	a, err := archive.Open(ctx, tree)
+	if err != nil {
+		return source, err
+	}
+	if def := state.ByID(a.ID); def.ID != "" { // newer than any status
+		source.Settings, source.Known = SettingsOf(def), true
+	} else if status, err := a.Status(ctx); err == nil {
+		source.Settings, source.Known = status.Settings, status.Interval != 0
+	}
+	bases, err := a.Bases(ctx)
+	if len(bases) > 0 {
+		newest := slices.MaxFunc(bases, func(a, b archive.Base) int { return cmp.Or(cmp.Compare(a.Index, b.Index), a.Taken.Compare(b.Taken)) })
+		source.Encrypted = newest.Keys != 0
+	}
+	return source, err
+}
+
+// End returns the last index that the archive of a database can be restored to.
+func (s *Service) End(ctx context.Context, def *catalog.Database) (uint64, error) {
+	state, _ := s.Catalog.State()
+	tree, err := s.storage().OpenTree(ctx, def.Archive.URI)
+	if err != nil {
+		return 0, err
+	}
+	a, err := archive.OpenAs(ctx, tree, OwnerOf(state.ClusterAs(s.CloneName), def).History)
+	if err != nil {
+		return 0, err
+	}
+	c, bases, err := a.Plan(ctx, archive.Until{})
+	if err != nil {
+		return 0, err
+	}
+	_, end := c.Chain(bases[0].Index)
+	return end, nil
 }
 
 // Restores returns the restores that are under way, by server.

@@ -10,7 +10,9 @@ import (
 	"path/filepath"
 	"time"
 
+	"graticule/catalog"
 	"graticule/graphstore"
+	"graticule/internal/history"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
 	"graticule/node/internal/replica"
@@ -38,6 +40,12 @@ type replicaSource struct {
 }
 
 func (r *replicaSource) Applied() uint64 { return r.d.Store.Applied().Index }
+
+func (r *replicaSource) History() history.History { return r.d.Store.History() }
+
+func (r *replicaSource) Current(ctx context.Context) error { return r.d.Current(ctx) }
+
+func (r *replicaSource) Definition() *catalog.Database { return r.d.Placement() }
 
 func (r *replicaSource) WaitApplied(ctx context.Context, index uint64) error {
 	return r.d.Store.WaitApplied(ctx, index)
@@ -165,7 +173,7 @@ func (r *replicaSource) Checkpoint(ctx context.Context, first bool) (_ *checkpoi
 		}
 	}()
 	// Clients may write to a new database before an uploader has started.
-	if first = first && def.Seeder == "" && time.Since(created) < newMax; first {
+	if first = first && def.Seeder == "" && r.s.Clock.Now().Sub(created) < newMax; first {
 		_, err := r.Entries(ctx, 1, 1)
 		first = err == nil
 	}

@@ -15,8 +15,8 @@ import (
 )
 
 // SystemOwner returns the identity under which users, roles and aliases are archived.
-func SystemOwner(state *catalog.State) archive.Owner {
-	return archive.NewOwner(state.Cluster, state.Cluster, local.SystemGroup, 0)
+func SystemOwner(cluster string) archive.Owner {
+	return archive.NewOwner(cluster, cluster, local.SystemGroup, 0)
 }
 
 // RunSystem archives the system database while this server leads it, until ctx ends. That archive has no log: each
@@ -38,7 +38,7 @@ func (s *Service) RunSystem(ctx context.Context) {
 			u.step(ctx)
 		}
 		if config.URI != "" {
-			if !local.Sleep(ctx, segmentInterval) {
+			if !local.Sleep(ctx, local.LookAgain) {
 				return
 			}
 			continue
@@ -65,7 +65,7 @@ type systemUploader struct {
 }
 
 func (u *systemUploader) location(state *catalog.State) location {
-	return location{u.s, local.SystemGroup, u.config.URI, SystemOwner(state)}
+	return location{u.s, local.SystemGroup, u.config.URI, SystemOwner(state.ClusterAs(u.s.CloneName))}
 }
 
 func (u *systemUploader) step(ctx context.Context) {
@@ -102,7 +102,7 @@ func (u *systemUploader) upload(ctx context.Context, state *catalog.State, index
 	if err != nil {
 		return err
 	}
-	hash, now := archive.Hash{Index: index, Sum: sha256.Sum256(content)}, time.Now().UTC()
+	hash, now := archive.Hash{Index: index, Sum: sha256.Sum256(content)}, u.s.Clock.Now().UTC()
 	base := archive.Base{Index: index, Time: now, Taken: now, Keys: archive.KeysOf(u.config.Recipients)}
 	if c := &u.contents; len(c.Bases) > 0 {
 		newest := c.Bases[len(c.Bases)-1]
@@ -121,7 +121,7 @@ func (u *systemUploader) upload(ctx context.Context, state *catalog.State, index
 	if err != nil {
 		return err
 	}
-	meta := backup.Meta{Database: local.SystemGroup, ID: state.Cluster, Time: base.Time, Version: local.Version}
+	meta := backup.Meta{Database: local.SystemGroup, ID: u.archive.ID, Time: base.Time, Version: local.Version}
 	meta.Position.Index = index
 	base, err = u.archive.PutBase(ctx, base, to, func(w io.Writer) error {
 		return backup.WriteDocument(w, meta, export.FileName, content, u.s.Path(local.Checkpoints))
@@ -151,9 +151,10 @@ func (u *systemUploader) survey(ctx context.Context, state *catalog.State) error
 	if all.Hashes, err = a.Hashes(ctx); err != nil {
 		return err
 	}
-	expired, kept := all.Split(time.Now().Add(-retention(u.config)))
+	expired, kept := all.Split(u.s.Clock.Horizon().Add(-retention(u.config)))
 	u.archive, u.contents, u.stored, u.report.Warning = a, kept, nil, ""
 	u.nextSurvey = time.Now().Add(min(retention(u.config)/4, surveyIntervalMax))
+	_ = a.Renew(ctx) // a bucket may forbid it, and then expires nothing either
 	if err := a.Delete(ctx, expired); err != nil {
 		u.report.Warning = "retention cannot delete: " + err.Error()
 	}

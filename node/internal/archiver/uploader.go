@@ -11,15 +11,19 @@ import (
 	"time"
 
 	"graticule/catalog"
+	"graticule/internal/history"
 	"graticule/node/internal/local"
+	"graticule/node/internal/wallclock"
 	"graticule/replication"
 	"graticule/replication/archive"
 	"graticule/replication/backup"
 )
 
 const (
-	// segmentInterval is the least time between two segments that are not full.
-	segmentInterval = time.Second
+	// retryInterval is the pause after a failure.
+	retryInterval = time.Second
+	// endingEvery is at which of its looks for a fence an uploader also looks for an ending.
+	endingEvery = 4
 	// watchInterval is how often an uploader looks for what others have put into its archive.
 	watchInterval = 5 * time.Second
 	// aheadMax is how long a replica may take to reach what another one has archived.
@@ -31,6 +35,10 @@ const (
 // source is a replica as an uploader needs it.
 type source interface {
 	Applied() uint64
+	History() history.History
+	Definition() *catalog.Database
+	// Current waits until the replica has all that was committed before the call.
+	Current(ctx context.Context) error
 	WaitApplied(ctx context.Context, index uint64) error
 	// Entries returns about maxBytes of entries, or replication.ErrCompacted if no replica has the first any more.
 	Entries(ctx context.Context, from uint64, maxBytes int) ([]replication.Entry, error)
@@ -56,24 +64,31 @@ type uploader struct {
 	level    func() replication.FormatLevel
 	fence    func(ctx context.Context, file string) // a promoted standby asks for no more commits
 	log      *slog.Logger
-	interval time.Duration // segmentInterval, and the unit of other pauses
+	interval func() time.Duration // the least time between two segments that are not full
+	clock    *wallclock.Clock
+	// lostAfter is how far an earlier archive at this location went; 0 if there was none. A new beginning uploads the log
+	// from there if it can, so that a standby of the lost one goes on.
+	lostAfter uint64
 
 	// Set before upkeep starts.
 	archive *archive.Archive
 	to      backup.Recipients
 
 	tail archive.Header // owned by run
+	confirmer
 
 	changed chan struct{} // signals a new report
 	shipped chan struct{} // signals a new segment or checkpoint to upkeep
 
-	mu       sync.Mutex
-	report   Report
-	logErr   error
-	baseErr  error
-	next     *checkpoint // that the log continues from, until upkeep takes it
-	founding bool
-	logBytes int64 // since the newest base
+	mu        sync.Mutex
+	report    Report
+	logErr    error
+	baseErr   error
+	next      *checkpoint // that the log continues from, until upkeep takes it
+	founding  bool
+	logBytes  int64  // since the newest base
+	wanted    uint64 // an index that someone waits for
+	interrupt func() // ends the current rest
 }
 
 func signal(c chan<- struct{}) {
@@ -132,7 +147,7 @@ func (u *uploader) run(ctx context.Context) {
 		if u.update(func() { u.logErr = err }); errors.Is(err, errDiverged) {
 			<-ctx.Done() // once the log is trimmed, it would look like a gap
 		}
-		local.Sleep(ctx, u.interval)
+		local.Sleep(ctx, retryInterval)
 	}
 }
 
@@ -159,15 +174,25 @@ func (u *uploader) resume(ctx context.Context, failed bool) error {
 			return err
 		}
 	}
+	status, err := u.readStatus(ctx)
+	if err != nil {
+		return err
+	}
+	if u.status.Head.Last > status.Head.Last { // segments are still to be confirmed
+		status.Head = u.status.Head
+	}
+	u.status, u.due = status, time.Time{}
 	tail, ok, err := u.archive.Tail(ctx)
 	switch {
 	case err != nil:
 		return err
 	case ok:
 		if err = u.verify(ctx, tail.Last); err == nil {
-			u.advance(tail, 0)
+			if u.advance(tail, 0); tail.Last.Digest != "" { // it is of a segment, not of a base or a gap
+				u.status.Head = archive.Span{First: tail.Previous.Index + 1, Last: tail.Last.Index}
+			}
 		}
-	case u.tail.Time != 0 && u.tail.History == "": // its first base is still on the way
+	case u.tail != archive.Header{} && u.tail.History == "": // its first base is still on the way
 		u.advance(u.tail, 0)
 	default:
 		err = u.beginAnew(ctx, true)
@@ -189,10 +214,13 @@ func (u *uploader) verify(ctx context.Context, last archive.Mark) error {
 	switch {
 	case errors.Is(err, replication.ErrCompacted):
 		return nil
-	case err == nil && archive.MarkOf(entries[0]).Contradicts(last):
-		return fmt.Errorf("%s, at transaction %d: %w", u.archive, last.Index, errDiverged)
+	case err != nil:
+		return err
 	}
-	return err
+	if c := history.Compare(archive.MarkOf(entries[0]).History(), last.History()); c.Relation == history.Diverged {
+		return u.diverged(c)
+	}
+	return nil
 }
 
 // beginAnew continues the log from a checkpoint, which upkeep uploads.
@@ -211,6 +239,11 @@ func (u *uploader) beginAnew(ctx context.Context, first bool) error {
 			"first_txn", gap.First, "last_txn", gap.Last)
 	}
 	tail := archive.Header{Last: archive.Mark{Index: c.at.Index, Term: c.at.Term}, Time: c.time.UnixNano()}
+	if first && u.lostAfter > 0 && u.lostAfter < c.at.Index {
+		if _, err := u.source.Entries(ctx, u.lostAfter+1, 1); err == nil {
+			tail = archive.Header{Last: archive.Mark{Index: u.lostAfter}}
+		}
+	}
 	u.update(func() {
 		c, u.next = u.next, c
 		if u.founding, u.report.Restorable = first, false; !first {
@@ -229,7 +262,8 @@ func (u *uploader) advance(tail archive.Header, bytes int64) {
 	u.tail = tail
 	u.update(func() {
 		u.logErr, u.logBytes = nil, u.logBytes+bytes
-		u.report.Started, u.report.Archived = true, tail.Last.Index
+		confirmed := min(u.report.confirmed(), tail.Last.Index)
+		u.report.Started, u.report.Archived, u.report.Unconfirmed = true, tail.Last.Index, tail.Last.Index-confirmed
 		if tail.Time != 0 {
 			u.report.Until = time.Unix(0, tail.Time).UTC()
 		}
@@ -242,10 +276,18 @@ func (u *uploader) ship(ctx context.Context) error {
 	work, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(lastSegmentMax, cancel) })()
-	for {
-		_ = u.source.WaitApplied(ctx, u.tail.Last.Index+1) // it fails only with ctx
-		stopping, began := ctx.Err() != nil, time.Now()
+	for next := time.Now(); ; {
+		u.rest(ctx, next)
+		stopping, hurried, before := ctx.Err() != nil, u.hurried(), u.tail.Last.Index
+		confirming := stopping || hurried || !time.Now().Before(u.due)
+		if confirming && !stopping {
+			u.sample(ctx)
+		}
+		began := time.Now()
 		full, err := u.shipSegment(work)
+		if err == nil && confirming && !(full && hurried) {
+			err = u.confirm(work)
+		}
 		switch {
 		case stopping && (!full || err != nil):
 			return ctx.Err()
@@ -255,8 +297,8 @@ func (u *uploader) ship(ctx context.Context) error {
 			}
 		case err != nil:
 			return err
-		case !full:
-			local.Sleep(ctx, u.interval-time.Since(began))
+		case !full && u.tail.Last.Index > before:
+			next = began.Add(u.interval())
 		}
 	}
 }
@@ -285,14 +327,12 @@ func (u *uploader) shipSegment(ctx context.Context) (full bool, _ error) {
 	if err != nil {
 		return false, err
 	}
-	// The report waits for the head: whoever is told that a commit is archived may rely on its loss being noticed.
-	if err := u.archive.PutHead(ctx, segment.Span); err != nil {
-		return false, err
+	if u.inFolder() { // the mount point of one that is gone takes writes all the same
+		if err := u.location.verify(ctx, u.archive); err != nil {
+			return false, err
+		}
 	}
-	// A bucket that was emptied, or the mount point of a folder that is gone, takes writes all the same.
-	if err := u.location.verify(ctx, u.archive); err != nil {
-		return false, err
-	}
+	u.status.Head = segment.Span
 	u.advance(tail, segment.Size)
 	signal(u.shipped)
 	return next <= applied, nil
@@ -303,11 +343,13 @@ const entryOverhead = 48
 
 // watch ignores errors, and tries again: ship reports an outage.
 func (u *uploader) watch(ctx context.Context) {
-	for {
+	for round := 0; ; round++ {
 		if fenced, _ := u.archive.Fenced(ctx); fenced {
 			u.fence(ctx, u.archive.FenceFile())
 		}
-		u.location.keep(ctx, u.archive)
+		if round%endingEvery == 0 {
+			u.location.keep(ctx, u.archive)
+		}
 		if !local.Sleep(ctx, watchInterval) {
 			return
 		}

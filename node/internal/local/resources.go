@@ -11,6 +11,7 @@ import (
 	"graticule/node/internal/generation"
 	"graticule/node/internal/observe"
 	"graticule/node/internal/peerauth"
+	"graticule/node/internal/wallclock"
 	"graticule/region"
 	"graticule/replication/consensus"
 	"graticule/telemetry"
@@ -36,6 +37,8 @@ type Resources struct {
 	Heartbeats     *consensus.Heartbeats
 	Catalog        *catalog.Machine
 	Generations    *generation.Tracker
+	Clock          wallclock.Clock
+	CloneName      string // as configured
 	Ready          atomic.Bool
 	Dropped        atomic.Bool // a peer said so: a server dropped while it was down receives no more of the catalog
 	Gate           peerauth.Gate

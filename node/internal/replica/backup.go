@@ -63,7 +63,7 @@ func (d *Replica) writeBackup(w http.ResponseWriter, store *graphstore.Store) (b
 	}
 	m := backup.Meta{Database: d.Def.Name, ID: d.Def.ID, Position: at, Time: time.Unix(0, store.AppliedTime()).UTC(), Version: local.Version}
 	w.Header().Set("Content-Type", "application/octet-stream")
-	w.Header().Set("Content-Disposition", fmt.Sprintf("attachment; filename=%q", m.FileName(time.Now())))
+	w.Header().Set("Content-Disposition", fmt.Sprintf("attachment; filename=%q", m.FileName(d.n.Clock.Now())))
 	if err := backup.Write(w, m, dir); err != nil {
 		return true, err
 	}

@@ -28,7 +28,7 @@ func (n *Set) MarkChecksum(ctx context.Context, def *catalog.Database) (index ui
 	for {
 		if g := n.Group(def.ID); g != nil && g.IsLeader() {
 			// A mark changes nothing, so one whose outcome is unknown may be repeated.
-			if index, err = commit.MarkChecksum(ctx, g); !leadershipLost(err) {
+			if index, err = commit.MarkChecksumAt(ctx, g, n.Clock.Now()); !leadershipLost(err) {
 				return index, err
 			}
 		}
@@ -56,7 +56,7 @@ func leadershipLost(err error) bool {
 
 func (n *Set) opMarkChecksum(ctx context.Context, req peer.Request) (any, error) {
 	if g := n.Group(req.Database); g != nil {
-		return commit.MarkChecksum(ctx, g)
+		return commit.MarkChecksumAt(ctx, g, n.Clock.Now())
 	}
 	return nil, commit.ErrNotLeader
 }

@@ -35,6 +35,7 @@ type health struct {
 	changed  chan struct{}
 	handOver atomic.Bool // leadership should move
 	repaired atomic.Bool // the snapshot may share a damaged table
+	diverged atomic.Bool // see Set.diverge
 	lost     atomic.Bool // the store must be closed
 	reopen   atomic.Bool // and leadership has moved, if it can; the reconciler reads this
 }
@@ -46,8 +47,9 @@ func (n *Set) openStore(ctx context.Context, def catalog.Database, h *health) (_
 		Dir: n.Path("databases", def.ID, "store"), Incarnation: def.Incarnation, Room: n.Room, Buffer: n.StoreBuffer(),
 		PageCache: n.PageCache, Logger: n.Log, Strict: true, Level: n.FormatLevel, FS: n.Host.FS(), OnFatal: n.Fatal,
 		ChangeRetention: func() graphstore.ChangeRetention { return n.changeRetention(&def) },
-		OnStopped:       func(cause error) { n.quarantine(def, cause) },
 		Background:      n.Background,
+		OnStopped:       func(cause error) { n.stop(&def, h, cause) },
+		Now:             n.Clock.Horizon,
 		OnDamage:        func(d graphstore.Damage) { n.noteDamage(&def, h, d) },
 	}
 	refilled, err := n.refills.finish(def.ID)

@@ -100,6 +100,8 @@ func (n *Set) Open(ctx context.Context, group *errgroup.Group, work context.Cont
 		case <-changed:
 		}
 	}
+	n.started = time.Now()
+	n.Clock.AwaitCompared(ctx) // before any replica can stamp an entry
 	group.Go(func() error { n.rejoin.Run(work, rejoining{n}); return nil })
 	group.Go(func() error { n.tellBehind(work); return nil })
 	group.Go(func() error { n.watchLeaders(work); return nil })
@@ -160,6 +162,7 @@ func (n *Set) openDatabase(ctx context.Context, def catalog.Database, role strin
 	}
 	member := consensus.Config{Group: def.ID, Server: n.ID, Log: n.Logs, Dir: n.Path("databases", def.ID, "snapshots"), Machine: store, Network: n.Peers.RaftNetwork(def.ID), Heartbeats: n.Heartbeats, RTT: n.Peers.WorstRTT(), Distance: n.Peers.WorstRTT, Logger: n.Log.With("database", def.Name), Ready: func() { n.announceLead(def.ID) }, Observe: d.observe, Term: d.termOf, Level: n.FormatLevel, LogBytes: n.Config.RaftLogBytes}
 	member.Joining, member.Frees = preloaded, graphstore.EntryFrees
+	member.Diverged = func() { n.diverge(&def, health, store.History()) }
 	member.Retain = n.Archiving.retain(def.ID)
 	member.Abstain = func(server string) bool { return n.Generations.MustAbstain(ctx, def.ID, server) }
 	member.AppliedAt = func(ctx context.Context, server string) uint64 { return d.statusAt(ctx, server).Applied }
@@ -186,7 +189,10 @@ func (n *Set) openDatabase(ctx context.Context, def catalog.Database, role strin
 	if damaged { // the store was restored by linking all tables of the snapshot, the vital ones too
 		d.Group.RenewSnapshot()
 	}
-	d.Door = commit.NewDoor(d.Group, store, n.now, n.Traces)
+	d.Door = commit.NewDoor(d.Group, store, time.Now, n.Traces)
+	d.Door.Stamp(n.Clock.Now, n.FormatLevel)
+	own := store.History()
+	d.wg.Go(func() { d.checkHistory(ctx, own, ctx.Done()) })
 	d.Door.FollowCapture(d.wantedCapture)
 	d.wg.Go(func() { d.tendDamage(ctx) })
 	d.wg.Add(1)

@@ -2,7 +2,6 @@ package replica
 
 import (
 	"context"
-	"encoding/json"
 	"log/slog"
 	"net"
 	"os"
@@ -14,7 +13,6 @@ import (
 	"graticule/node/internal/failure"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
-	"graticule/replication"
 	"graticule/replication/consensus"
 	"graticule/transport"
 )
@@ -137,7 +135,8 @@ func (d *Replica) dialFeed(ctx context.Context) (net.Conn, error) {
 			d.upstream.Store(watched)
 		}
 		go d.reviewFeed(ctx, def, source.id, watched)
-		go d.checkHistory(ctx, def, d.Store.Applied(), watched)
+		own := d.Store.History()
+		d.wg.Go(func() { d.checkHistory(ctx, own, watched.Done()) })
 		return watched, nil
 	}
 	return nil, last
@@ -149,26 +148,6 @@ func preferLastSource(sources []feedSource, file string) {
 	last, _ := os.ReadFile(file)
 	if i := slices.IndexFunc(sources, func(s feedSource) bool { return s.id == string(last) && s.suits() }); i > 0 {
 		sources[0], sources[i] = sources[i], sources[0]
-	}
-}
-
-// checkHistory asks the leader whether it has what this copy had when its feed began. If
-// the others have gone on without it, the copy begins anew: see consensus.ErrOverruled.
-func (d *Replica) checkHistory(ctx context.Context, def *catalog.Database, at replication.Position, c *local.Feed) {
-	body, err := json.Marshal(at)
-	for at.Index > 0 && err == nil {
-		var overruled bool
-		if leader := d.n.LeaderOf(ctx, def); leader != "" && d.n.Peers.Call(ctx, leader, peer.Request{Op: "overrules", Database: def.ID, Payload: body}, &overruled) == nil {
-			if overruled {
-				_ = d.n.Logs.Overrule(def.ID, at.Index)
-			}
-			return
-		}
-		select {
-		case <-c.Done():
-			return
-		case <-time.After(feedReview):
-		}
 	}
 }
 

@@ -122,10 +122,11 @@ func (n *Set) inspect(ctx context.Context, def *catalog.Database) (Holding, erro
 		}
 	}
 	h, err := n.holding(def.ID)
+	h.Diverged = n.isDiverged(def.ID)
 	if err == nil && h.Files {
 		err = n.withClosedStore(def, func(store *graphstore.Store) error {
 			at := store.Applied()
-			if at.Incarnation = 0; ComparePositions(at, h.Last) > 0 {
+			if at.Incarnation = 0; ComparePositions(at, h.Last) > 0 || h.Diverged {
 				h.Last = at
 			}
 			log, err := n.Logs.State(def.ID)

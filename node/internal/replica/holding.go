@@ -21,9 +21,14 @@ type Holding struct {
 
 	// Last is the end of its log. In the answer to a hold it is the store's position where that is further.
 	Last replication.Position `json:"last,omitzero"`
+	// Changed is the index of the last entry in its log or open store that may be a commit. From format level 4 on.
+	Changed uint64 `json:"changed,omitzero"`
 	// Voters are those of the newest configuration in its log or snapshot, which stands at Configured.
 	Voters     []string             `json:"voters,omitempty"`
 	Configured replication.Position `json:"configured,omitzero"`
+
+	// Diverged says that its history is not that of the last leader it met. From format level 4 on.
+	Diverged bool `json:"diverged,omitempty"`
 
 	Problem string `json:"problem,omitempty"` // why it cannot be a seed; only in the answer to a hold
 }
@@ -41,6 +46,10 @@ func (n *Set) holding(id string) (Holding, error) {
 	log, err := n.Logs.State(id)
 	log = log.WithSnapshots(n.Path("databases", id, "snapshots"))
 	h := Holding{Files: true, Log: n.Logs.Holds(id), Last: log.Last, Voters: log.Voters, Configured: log.Configured}
+	h.Changed = log.LastChange
+	if d := n.Get(id); d != nil && d.Group == nil {
+		h.Changed = d.Store.Changed()
+	}
 	return h, err
 }
 

@@ -248,6 +248,13 @@ func (n *Set) membership(ctx context.Context, def *catalog.Database) lifecycle.M
 }
 
 func (r *reconciler) open(ctx context.Context, def *catalog.Database, role lifecycle.Role, preloaded bool) error {
+	err := r.n.checkDiverged(ctx, def)
+	if err == nil && role == lifecycle.Primary {
+		err = r.n.checkSolePrimary(ctx, def)
+	}
+	if err != nil {
+		return err
+	}
 	select {
 	case r.opening <- struct{}{}:
 		defer func() { <-r.opening }()

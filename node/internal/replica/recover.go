@@ -35,7 +35,7 @@ func (n *Set) openAside(def *catalog.Database, dir string) (*graphstore.Store, e
 func (n *Set) withLog(
 	ctx context.Context, def *catalog.Database, store *graphstore.Store, use func(*graphstore.Store) error,
 ) error {
-	if n.awaitLogApplied(ctx, def.ID, store) {
+	if n.isDiverged(def.ID) || n.awaitLogApplied(ctx, def.ID, store) { // the log of the former may go on with another history
 		return use(store)
 	}
 	tmp, err := os.MkdirTemp(n.Path(local.Checkpoints), "replay-")

@@ -31,7 +31,6 @@ const progressLogInterval = 10 * time.Second
 // Archiving connects replicas with the packages that write and follow archives. The zero value has none.
 type Archiving struct {
 	IdentityFile string
-	ClockOffset  time.Duration // see node.Archives
 	// RetainLog is consensus.Config.Retain by database id.
 	RetainLog func(database string) (after uint64, bytes int64)
 	// Attendants run beside each open replica. Its store is closed only after they have returned.
@@ -39,8 +38,6 @@ type Archiving struct {
 
 	restores sync.Map // *atomic.Pointer[Restoring] by folder
 }
-
-func (n *Set) now() time.Time { return n.Host.Now().Add(n.Archiving.ClockOffset) }
 
 func (a *Archiving) retain(database string) func() (uint64, int64) {
 	if a.RetainLog == nil {
@@ -60,7 +57,7 @@ func (d *Replica) sealedError() error {
 	if !graphstore.Sealed(d.Placement().Seal) {
 		return nil
 	}
-	return status.New(status.WriteOnReadOnlyDatabase, "42N18", "Database '%s' is read only: it was altered to SET ACCESS READ ONLY.", d.Def.Name)
+	return status.New(status.WriteOnReadOnlyDatabase, "42N18", "Database '%s' is read only: %s.", d.Def.Name, d.Placement().ReadOnlyReason())
 }
 
 // Restoring is a restore from an archive that is under way.
@@ -88,7 +85,7 @@ func (n *Set) RegisterRestores(ops peer.Operations) {
 	})
 }
 
-// readSource reads the backup or archive that a seed names into dir. The result is nil for a backup.
+// readSource reads the backup or archive that a seed names into dir.
 func (n *Set) readSource(ctx context.Context, from seedsource.Opener, s Seed, dir string) (*archive.Result, error) {
 	var keys backup.Identities
 	var err error
@@ -99,7 +96,7 @@ func (n *Set) readSource(ctx context.Context, from seedsource.Opener, s Seed, di
 	}
 	needed := s.Standby || s.Until != archive.Until{}
 	if !needed && (s.Confined || strings.HasSuffix(s.URI, ".backup")) {
-		return nil, readSeed(ctx, from, s.URI, keys, dir)
+		return readSeed(ctx, from, s.URI, keys, dir)
 	}
 	tree, err := from.Tree(ctx, s.URI)
 	var a *archive.Archive
@@ -112,11 +109,11 @@ func (n *Set) readSource(ctx context.Context, from seedsource.Opener, s Seed, di
 	case needed:
 		return nil, fmt.Errorf("an archive is needed, not a single backup: %w", err)
 	}
-	asBackup := readSeed(ctx, from, s.URI, keys, dir)
+	result, asBackup := readSeed(ctx, from, s.URI, keys, dir)
 	if asBackup != nil && tree != nil {
 		return nil, fmt.Errorf("as a backup: %w; as an archive: %w", asBackup, err)
 	}
-	return nil, asBackup
+	return result, asBackup
 }
 
 func (n *Set) restore(ctx context.Context, a *archive.Archive, s Seed, keys backup.Identities, dir string) (*archive.Result, error) {
@@ -135,7 +132,7 @@ func (n *Set) restore(ctx context.Context, a *archive.Archive, s Seed, keys back
 	defer n.Archiving.restores.Delete(dir)
 	log, logged := n.Log.With("database", s.Name, "archive", s.URI), time.Now()
 	result, err := a.Restore(ctx, archive.Restore{
-		Until: s.Until, Keys: keys, Level: n.FormatLevel(),
+		Until: s.Until, Keys: keys, Now: n.Clock.Now(), Level: n.FormatLevel(),
 		Store: graphstore.Config{Dir: dir, Room: n.Room, Buffer: n.StoreBuffer(), PageCache: n.PageCache, Logger: log, Level: n.FormatLevel},
 		Progress: func(p archive.Progress) {
 			if shown.Store(&Restoring{s.Name, s.URI, p}); time.Since(logged) > progressLogInterval {

@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"bufio"
 	"context"
 	"encoding/json"
 	"errors"
@@ -51,8 +52,8 @@ func (s Seed) reaches(state *catalog.State) error {
 
 func (n *Set) seedPath(database string) string { return n.Path("databases", database, "seed") }
 
-// FetchSeed has the first founder that can reach a seed fetch it, and notes it in d. The result is nil unless the seed
-// is an archive.
+// FetchSeed has the first founder that can reach a seed fetch it, and notes it in d. The result is nil below format
+// level 3, and may be for a backup.
 func (n *Set) FetchSeed(ctx context.Context, s *catalog.State, d *catalog.Database, seed Seed) (result *archive.Result, _ error) {
 	seed.Incarnation = d.Incarnation
 	request := peer.Request{Op: "seed", Database: d.ID}
@@ -147,7 +148,7 @@ func (n *Set) stage(ctx context.Context, database string, s Seed) (result *archi
 	if err == nil && s.Standby {
 		err = graphstore.FoundStandby(dir, s.Incarnation)
 	} else if err == nil {
-		err = graphstore.Found(dir, s.Incarnation)
+		err = graphstore.FoundAt(dir, s.Incarnation, n.Clock.Now())
 	}
 	if err != nil {
 		return nil, errors.Join(err, os.RemoveAll(n.Path("databases", database)))
@@ -155,33 +156,39 @@ func (n *Set) stage(ctx context.Context, database string, s Seed) (result *archi
 	return result, nil
 }
 
-func readSeed(ctx context.Context, from seedsource.Opener, uri string, keys backup.Identities, dir string) error {
+func readSeed(ctx context.Context, from seedsource.Opener, uri string, keys backup.Identities, dir string) (*archive.Result, error) {
 	r, err := openSeed(ctx, from, uri)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer r.Close()
 	stop := context.AfterFunc(ctx, func() { r.Close() })
 	defer stop()
-	content, err := keys.Decrypt(r)
+	file := bufio.NewReader(r)
+	result := &archive.Result{}
+	if backup.Encrypted(file) {
+		result.Recipients = keys.Recipients()
+	}
+	content, err := keys.Decrypt(file)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	m, err := backup.Read(content, dir)
 	if err == nil && m.Database == local.SystemGroup {
-		return errors.New("it is a backup of users and roles, which `graticule restore` reads")
+		return nil, errors.New("it is a backup of users and roles, which `graticule restore` reads")
 	}
 	if err == nil {
 		err = from.Admit(m.Database)
 	}
 	if err != nil {
-		return err
+		return nil, err
 	}
 	at, err := graphstore.CheckpointPosition(dir)
 	if err == nil && at.Index < m.Position.Index {
-		return fmt.Errorf("%w: it ends at log index %d, and was taken at %d", graphstore.ErrDamaged, at.Index, m.Position.Index)
+		return nil, fmt.Errorf("%w: it ends at log index %d, and was taken at %d", graphstore.ErrDamaged, at.Index, m.Position.Index)
 	}
-	return err
+	result.Owner, result.Base, result.Txn, result.Time = archive.Owner{Database: m.Database, ID: m.ID}, at.Index, at.Index, m.Time
+	return result, err
 }
 
 func openSeed(ctx context.Context, from seedsource.Opener, uri string) (io.ReadCloser, error) {

@@ -35,6 +35,8 @@ type Set struct {
 	reconciler     *reconciler
 	refills        refills
 	recentRTTs     recentRTTs
+	started        time.Time
+	mayLead        sync.Map // ids of databases that checkSolePrimary has passed
 	givenUp        sync.Map // ids of databases whose files here may be replaced when they cannot be opened
 
 	mu        sync.Mutex

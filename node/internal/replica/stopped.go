@@ -20,5 +20,8 @@ func (n *Set) quarantine(def catalog.Database, cause error) {
 
 func (n *Set) opReopenReplica(_ context.Context, req peer.Request) (any, error) {
 	n.stopped.Delete(req.Database)
+	if n.isDiverged(req.Database) { // it stops again unless the others have come to its side
+		return true, n.unmarkDiverged(req.Database)
+	}
 	return true, nil
 }

@@ -64,7 +64,7 @@ func (t *transaction) checkWritable(s txn.Statement) error {
 	case def.IsStandby():
 		return status.New(code, "42N18", "Database '%s' is read only: it is a replica database until it is promoted.", def.Name)
 	case def.ReadOnly:
-		return status.New(code, "42N18", "Database '%s' is read only: it was altered to SET ACCESS READ ONLY.", def.Name)
+		return status.New(code, "42N18", "Database '%s' is read only: %s.", def.Name, def.ReadOnlyReason())
 	case t.session.m.Config.ReadOnly(def.Name):
 		return status.New(code, "42N18",
 			"Database '%s' is read only on this server: see server.databases.default_to_read_only and read_only.", def.Name)

@@ -10,6 +10,7 @@ import (
 	"graticule/catalog"
 	"graticule/commit"
 	"graticule/graphstore"
+	"graticule/internal/history"
 	"graticule/internal/objectstore"
 	"graticule/node/internal/replica"
 	"graticule/replication"
@@ -29,6 +30,8 @@ func (s *Service) storage() objectstore.Options {
 	return objectstore.Options{IdleTimeout: 10 * time.Second, Host: s.Host}
 }
 
+var errQuiet = errors.New("the source has given no sign of life")
+
 // follower mirrors an archive into the log of one primary, while that leads.
 type follower struct {
 	s      *Service
@@ -39,11 +42,18 @@ type follower struct {
 	archive    *archive.Archive
 	last       archive.Mark
 	nextSurvey time.Time
+	source     archive.Status // as of the last survey
+	ending     archive.Ending
+	surveyed   time.Time
+	sign       time.Time // of the status that heard accounts for
+	baseAhead  time.Time // since when a base has been ahead of the segments
 
 	mu       sync.Mutex
 	current  time.Time // when the standby last had all that the archive had
 	known    bool      // that has happened since it leads; otherwise current is when it began to
 	archived uint64
+	heard    time.Time // when the source last gave a sign of life; zero if it gives none
+	quiet    bool      // that is too long ago
 	err      error
 }
 
@@ -60,7 +70,7 @@ func (f *follower) takeTurn(ctx context.Context) (release func(), _ error) {
 func (f *follower) pull(ctx context.Context) error {
 	began := time.Now()
 	err := f.pullOnce(ctx)
-	if err != nil {
+	if err != nil && !errors.Is(err, errQuiet) && !errors.Is(err, archive.ErrEnded) { // those may last, and are no failure here
 		f.nextSurvey = time.Time{}
 	}
 	f.mu.Lock()
@@ -78,9 +88,11 @@ func (f *follower) pull(ctx context.Context) error {
 }
 
 func (f *follower) pullOnce(ctx context.Context) error {
-	if at := f.d.Store.Mode().Source.Index; at != f.last.Index {
-		f.last = archive.Mark{Index: at}
+	own := f.d.Store.SourceHistory()
+	if own.Index != f.last.Index || own.Digest != 0 { // below format level 4 only memory has more than the index
+		f.last = archive.MarkAt(own)
 	}
+	surveyed := f.surveyed
 	c, err := f.list(ctx)
 	if err != nil {
 		return err
@@ -88,6 +100,9 @@ func (f *follower) pullOnce(ctx context.Context) error {
 	f.mu.Lock()
 	f.archived = max(f.archived, c.End())
 	f.mu.Unlock()
+	if relation := history.Compare(own, f.source.History); relation.Relation == history.Diverged {
+		return fmt.Errorf("%w: %s; create the standby anew", history.ErrDiverged, relation.Describe("the standby", "the source"))
+	}
 	chain, end := c.Chain(f.last.Index)
 	if len(chain) > 0 {
 		keys, err := backup.ReadIdentities(f.s.IdentityFile)
@@ -106,15 +121,58 @@ func (f *follower) pullOnce(ctx context.Context) error {
 			}
 		}
 	}
-	// A base may be a moment ahead of the segments. If retention has deleted those, the head is ahead too.
-	if c.Bases = nil; end < c.End() {
+	f.noteLife(c, len(chain) > 0, surveyed)
+	if f.surveyed != surveyed && f.fallsShort(c, end) {
 		b, _ := c.BreakAfter(end)
 		return fmt.Errorf("%w; unless the files come back, create the standby anew", f.archive.Explain(b))
 	}
-	if err := c.Ending.Err(); err != nil {
-		return fmt.Errorf("%w; promote the standby, or create it anew from another archive", err)
+	if err := f.ending.Err(); err != nil && len(chain) > 0 && f.surveyed == surveyed {
+		f.nextSurvey = time.Time{} // the source may have come back
+	} else if err != nil {
+		return err
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.quiet {
+		return fmt.Errorf("%w for %s: it is down or stopped, cannot write the archive, or has left it",
+			errQuiet, time.Since(f.heard).Round(time.Second))
 	}
 	return nil
+}
+
+// fallsShort reports whether a log that reaches end will not be continued to what the archive has beyond it.
+func (f *follower) fallsShort(c *archive.Contents, end uint64) bool {
+	if end >= c.End() {
+		f.baseAhead = time.Time{}
+		return false
+	}
+	if f.baseAhead.IsZero() {
+		f.baseAhead = time.Now()
+	}
+	// A base may be an interval ahead of the segments, but not of those that the source has confirmed.
+	log := archive.Contents{Segments: c.Segments, Gaps: c.Gaps, Head: c.Head}
+	return end < max(log.End(), c.Status.History.Index) || time.Since(f.baseAhead) > max(surveyInterval/2, 2*c.Status.Interval)
+}
+
+// noteLife dates the source's last sign of life: a new status, or new segments. since is the survey before.
+func (f *follower) noteLife(c *archive.Contents, advanced bool, since time.Time) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.source.Interval == 0 { // a source before format level 4 gives none
+		f.heard, f.quiet = time.Time{}, false
+		return
+	}
+	if advanced || f.heard.IsZero() || !c.Status.Time.IsZero() && !c.Status.Time.Equal(f.sign) {
+		f.sign = f.source.Time
+		// The source's clock only tells how long ago within what this one has not watched.
+		newest := max(f.source.Time.UnixNano(), f.d.Store.Mode().Source.Time)
+		age := max(f.s.Clock.Now().Sub(time.Unix(0, newest)), 0)
+		if !f.heard.IsZero() {
+			age = min(age, time.Since(since), time.Since(f.heard))
+		}
+		f.heard = time.Now().Add(-age)
+	}
+	f.quiet = f.source.Overdue(time.Since(f.heard) - surveyInterval)
 }
 
 // list takes one request, unless a survey is due.
@@ -138,7 +196,11 @@ func (f *follower) list(ctx context.Context) (*archive.Contents, error) {
 		return nil, err
 	}
 	f.nextSurvey = time.Now().Add(surveyInterval)
-	return f.archive.List(ctx, f.last.Index)
+	c, err := f.archive.List(ctx, f.last.Index)
+	if err == nil {
+		f.source, f.ending, f.surveyed = c.Status, c.Ending, time.Now()
+	}
+	return c, err
 }
 
 func (f *follower) mirror(ctx context.Context, entries []replication.Entry) error {
@@ -152,10 +214,13 @@ func (f *follower) mirror(ctx context.Context, entries []replication.Entry) erro
 		if !leads {
 			return commit.ErrNotLeader
 		}
+		if err := continues(f.d.Store.SourceHistory(), part); err != nil {
+			return err
+		}
 		var pending *consensus.Pending
 		after := f.last.Index
 		for _, e := range part {
-			pending = f.d.Group.Propose(graphstore.AppendMirror(envelope(term, len(e.Data)), after, e))
+			pending = f.d.Group.Propose(graphstore.AppendMirror(f.envelope(term, len(e.Data)), after, e))
 			after = e.Index
 		}
 		// The last one applies only if all before it have. A result of its own is the one it had at the source.
@@ -170,10 +235,20 @@ func (f *follower) mirror(ctx context.Context, entries []replication.Entry) erro
 	return nil
 }
 
+// continues returns the error with which each replica would refuse the entries.
+func continues(h history.History, entries []replication.Entry) (err error) {
+	for _, e := range entries {
+		if h, err = h.Next(e); err != nil {
+			return fmt.Errorf("%w; create the standby anew", err)
+		}
+	}
+	return nil
+}
+
 // envelope begins a mirror entry, with room for a payload.
-func envelope(term uint64, size int) []byte {
+func (f *follower) envelope(term uint64, size int) []byte {
 	const headers = 64
-	env := replication.Envelope{Kind: replication.KindMirror, Term: term, Time: time.Now().UnixNano()}
+	env := f.d.Door.Envelope(replication.KindMirror, term, nil)
 	return env.Append(make([]byte, 0, headers+size))
 }
 
@@ -183,7 +258,10 @@ func (f *follower) status() Status {
 	defer f.mu.Unlock()
 	s := Status{Position: positionOf(source), Archived: max(f.archived, source.Index), Lag: time.Since(f.current)}
 	if behind := f.err != nil || s.Archived > s.Txn; behind && !f.known && !s.Time.IsZero() {
-		s.Lag = max(s.Lag, time.Since(s.Time)) // a restart or an election must not hide an old lag
+		s.Lag = max(s.Lag, f.s.Clock.Now().Sub(s.Time)) // a restart or an election must not hide an old lag
+	}
+	if f.quiet {
+		s.Lag = max(s.Lag, time.Since(f.heard))
 	}
 	if f.err != nil {
 		s.Error = f.err.Error()

@@ -10,6 +10,7 @@ import (
 	"graticule/catalog"
 	"graticule/commit"
 	"graticule/graphstore"
+	"graticule/internal/history"
 	"graticule/node/internal/failure"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
@@ -30,6 +31,8 @@ type Promotion struct {
 	Planned bool `json:"planned"`
 	// Fence asks the source, through its archive, to become read-only.
 	Fence bool `json:"fence"`
+	// AcceptLoss promotes a standby that is known to lack commits of the archive.
+	AcceptLoss bool `json:"acceptLoss,omitzero"`
 }
 
 // Promoted is where the standby has left its source.
@@ -99,13 +102,11 @@ func (f *follower) promote(ctx context.Context, p Promotion) (out Promoted, _ er
 		if err != nil && (p.Planned || errors.Is(err, commit.ErrNotLeader)) {
 			return out, err
 		}
-		if errors.Is(err, archive.ErrEnded) {
-			out.Warnings = append(out.Warnings, "the source may have later commits, because it no longer writes this archive")
-		} else if err != nil {
-			out.Warnings = append(out.Warnings, "the archive may have later commits, which could not be read: "+err.Error())
+		if out.Warnings, err = weigh(p, f.status(), err); err != nil {
+			return out, err
 		}
 		term, _ := f.d.Group.LeaderReady()
-		entry := append(envelope(term, 0), graphstore.EncodePromotion(f.d.Store.Mode().Source.Index)...)
+		entry := append(f.envelope(term, 0), graphstore.EncodePromotion(f.d.Store.Mode().Source.Index)...)
 		if _, _, err := f.d.Group.Propose(entry).Wait(ctx); err != nil {
 			return out, err
 		}
@@ -122,19 +123,52 @@ func (f *follower) promote(ctx context.Context, p Promotion) (out Promoted, _ er
 	return out, nil
 }
 
+// weigh decides on a promotion after the last read of the archive has ended with cause. A known loss is refused unless
+// it is accepted, and a possible one gives a warning.
+func weigh(p Promotion, st Status, cause error) (warnings []string, _ error) {
+	loss := ""
+	switch {
+	case errors.Is(cause, history.ErrDiverged):
+		loss = "the standby has another history than its source"
+	case st.Archived > st.Txn:
+		loss = fmt.Sprintf("the standby lacks transactions %d to %d of the archive", st.Txn+1, st.Archived)
+	case errors.Is(cause, archive.ErrEnded), errors.Is(cause, errQuiet):
+		warning := fmt.Sprint("the source may have later commits: ", cause)
+		if p.Fence {
+			warning += "; it may not see the fence either"
+		}
+		return []string{warning}, nil
+	case cause != nil:
+		return []string{fmt.Sprint("the archive may have later commits, which could not be read: ", cause)}, nil
+	default:
+		return nil, nil
+	}
+	if cause != nil {
+		loss += fmt.Sprintf(" (%v)", cause)
+	}
+	if !p.AcceptLoss {
+		return nil, errors.New(loss + "; to promote it all the same, add the option acceptDataLoss: true")
+	}
+	return []string{loss}, nil
+}
+
 // drain applies the rest of the archive.
 func (f *follower) drain(ctx context.Context, planned bool) error {
 	var deadline time.Time
 	for {
 		f.nextSurvey = time.Time{}
 		err := f.pull(ctx)
-		if err != nil || !planned || graphstore.Sealed(f.d.Store.Mode().Source.Seal) {
+		complete := f.baseAhead.IsZero() // otherwise segments are on their way
+		if err != nil || complete && (!planned || graphstore.Sealed(f.d.Store.Mode().Source.Seal)) {
 			return err
 		}
 		if deadline.IsZero() {
 			deadline = time.Now().Add(sealWait)
 		}
 		if time.Now().After(deadline) || !local.Sleep(ctx, local.LookAgain/4) {
+			if !complete {
+				return errors.New("the log does not reach the newest base")
+			}
 			return fmt.Errorf("as of transaction %d, the last in the archive, the source still takes commits: "+
 				"run ALTER DATABASE … SET ACCESS READ ONLY there first", f.last.Index)
 		}
@@ -154,5 +188,5 @@ func (f *follower) fence(ctx context.Context, txn uint64) error {
 	}
 	state, _ := f.s.Catalog.State()
 	return a.Fence(ctx, fmt.Sprintf("Database %s of cluster %s was promoted after transaction %d, at %s.",
-		f.d.Def.Name, state.Cluster, txn, archive.FormatTime(time.Now())))
+		f.d.Def.Name, state.Cluster, txn, archive.FormatTime(f.s.Clock.Now())))
 }

@@ -53,7 +53,7 @@ func positionOf(p graphstore.SourcePosition) Position {
 type Status struct {
 	Position
 	Archived uint64 `json:"archived"` // the end of the archive, when it was last read
-	// Lag is the time since the standby last had all that was archived.
+	// Lag is the time since the standby last had all that was archived, or since a quiet source was last heard of.
 	Lag   time.Duration `json:"lag"`
 	Error string        `json:"error,omitempty"`
 }

@@ -128,7 +128,7 @@ func (n *Database) proposeHere(ctx context.Context, g *consensus.Group, payload 
 	if err := n.roomFor(payload); err != nil {
 		return 0, g.Refusal(err)
 	}
-	env := replication.Envelope{Kind: replication.KindCatalog, Term: g.Term(), Time: time.Now().UnixNano(), Payload: payload}
+	env := replication.Envelope{Kind: replication.KindCatalog, Term: g.Term(), Time: n.Clock.Now().UnixNano(), Payload: payload}
 	r, index, err := g.Propose(env.Append(nil)).Wait(ctx)
 	if err != nil {
 		return 0, g.Refusal(err)

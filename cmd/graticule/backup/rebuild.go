@@ -1,0 +1,194 @@
+package backup
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"graticule/catalog/export"
+	"graticule/internal/objectstore"
+	"graticule/replication/archive"
+)
+
+// source is a cluster to rebuild.
+type source struct {
+	system *export.System
+	origin string          // of system
+	seeds  map[string]seed // by database
+	// skippable databases may be left out of a rebuild of everything, which then fails at its end. The value says why.
+	skippable map[string]string
+}
+
+// seed is where one database comes from.
+type seed struct {
+	location string
+	archive  bool
+}
+
+func (o *restoreOptions) backedUpCluster(ctx context.Context) (*source, error) {
+	if o.point.Txn != 0 {
+		return nil, fmt.Errorf("--until %q: expected a time such as 2026-03-01T12:00:00Z, since %s is no archive", o.until, o.from)
+	}
+	newest, err := o.newestBackups(ctx)
+	if err != nil {
+		return nil, err
+	}
+	from := &source{origin: newest[systemDatabase].location, seeds: newest, skippable: map[string]string{}}
+	if from.origin == "" {
+		return nil, fmt.Errorf("%s has no matching backup of system, which `graticule backup --all` writes; "+
+			"a single file is restored by CREATE DATABASE with a seedURI", o.from)
+	}
+	file, err := objectstore.Open(ctx, from.origin)
+	if from.system, err = readSystem(file, err, o.keys); err != nil {
+		return nil, fmt.Errorf("%s: %w", from.origin, err)
+	}
+	for _, d := range from.system.Databases {
+		if d.Offline {
+			from.skippable[d.Name] = "it was stopped and has no backup"
+		}
+	}
+	return from, nil
+}
+
+// newestBackups returns each database's newest backup up to --until.
+func (o *restoreOptions) newestBackups(ctx context.Context) (map[string]seed, error) {
+	folder, err := objectstore.OpenFolder(ctx, o.from)
+	if err != nil {
+		return nil, err
+	}
+	files, err := listBackups(ctx, folder)
+	newest := map[string]seed{}
+	for _, f := range files {
+		if _, found := newest[f.database]; !found && (o.until == "" || !f.taken.After(o.point.Time)) {
+			newest[f.database] = seed{location: folder.Locate(f.name)}
+		}
+	}
+	return newest, err
+}
+
+// archivedCluster returns the cluster as the archive of its system database describes it at --until. A database comes
+// from its archive, or else from its newest backup at --from-path.
+func (o *restoreOptions) archivedCluster(ctx context.Context, a *archive.Archive, out io.Writer) (*source, error) {
+	if o.point.Txn != 0 {
+		return nil, errors.New("each database has its own transaction ids: give --until a time, or name one database's archive")
+	}
+	base, content, err := readArchivedSystem(ctx, a, o.point, o.keys)
+	if err != nil {
+		return nil, err
+	}
+	from := &source{origin: fmt.Sprintf("%s as of %s", a, archive.FormatTime(base.Time)), skippable: map[string]string{}}
+	if from.system, err = export.Decode(content); err != nil {
+		return nil, err
+	}
+	if from.seeds, err = o.newestBackups(ctx); err != nil {
+		return nil, err
+	}
+	for _, d := range from.system.Databases {
+		uri, why := cmp.Or(d.Standby.PullURI, d.Archive.URI), "it was not archived"
+		if uri != "" {
+			why = o.checkArchive(ctx, d, uri)
+		}
+		if _, backedUp := from.seeds[d.Name]; why == "" {
+			from.seeds[d.Name] = seed{uri, true}
+		} else if from.skippable[d.Name] = why; backedUp {
+			_, _ = fmt.Fprintf(out, "%s: its backup is used, because %s\n", d.Name, why)
+		}
+	}
+	return from, nil
+}
+
+// checkArchive returns notCurrent for the archive at a URI. One that cannot be read from here is left to the servers.
+func (o *restoreOptions) checkArchive(ctx context.Context, d export.Database, uri string) string {
+	a, err := openArchive(ctx, objectstore.Options{}, uri)
+	if err != nil || d.Standby.PullURI != "" {
+		return ""
+	}
+	ending, _ := a.Ending(ctx) // likewise
+	return notCurrent(d, a.Owner, ending, o.point)
+}
+
+// notCurrent says why an archive does not hold what a database had at a point, or "".
+func notCurrent(d export.Database, owner archive.Owner, ending archive.Ending, point archive.Until) string {
+	switch ended := ending.Err(); {
+	case ended != nil && (point.Time.IsZero() || point.Time.After(ending.Time)):
+		return fmt.Sprintf("%s is not current: %v", d.Archive.URI, ended)
+	case d.ID != "" && d.ID != owner.ID:
+		return d.Archive.URI + " is no longer written: it holds the history from before the database was replaced or recreated"
+	}
+	return ""
+}
+
+// selectDatabases returns the databases to restore, and what to say of those that are left out.
+func selectDatabases(from *source, names []string) (selected []export.Database, skipped []string, _ error) {
+	known := []string{systemDatabase}
+	for _, d := range from.system.Databases {
+		known = append(known, d.Name)
+		switch why := from.skippable[d.Name]; {
+		case len(names) > 0 && !containsName(names, d.Name):
+		case from.seeds[d.Name].location != "":
+			selected = append(selected, d)
+		case why != "" && len(names) == 0:
+			skipped = append(skipped, fmt.Sprintf("skipped database %s: %s", d.Name, why))
+		case why != "":
+			return nil, nil, fmt.Errorf("database %s has no backup, and %s", d.Name, why)
+		default:
+			return nil, nil, fmt.Errorf("database %s has no backup; name the others, and system, to go on without it", d.Name)
+		}
+	}
+	for _, name := range names {
+		if !containsName(known, name) {
+			return nil, nil, fmt.Errorf("the cluster had no database %s; it had %s", name, strings.Join(known, ", "))
+		}
+	}
+	return selected, skipped, nil
+}
+
+// rebuild restores all that it can, and then fails if that was less than it was asked for.
+func (o *restoreOptions) rebuild(ctx context.Context, out io.Writer, server session, from *source, names []string) error {
+	databases, skipped, err := selectDatabases(from, names)
+	if err != nil {
+		return err
+	}
+	if _, err := o.checkConflicts(ctx, server, databases); err != nil {
+		return err
+	}
+	for _, line := range skipped {
+		_, _ = fmt.Fprintln(out, line)
+	}
+	shortfalls := skipped
+	for _, d := range databases {
+		short, err := o.restoreDatabase(ctx, out, server, d, from.seeds[d.Name])
+		if err != nil {
+			return fmt.Errorf("restore %s: %w", d.Name, err)
+		}
+		shortfalls = append(shortfalls, short...)
+	}
+	if len(names) > 0 && !containsName(names, systemDatabase) {
+		for _, d := range databases {
+			if len(d.Triggers) > 0 {
+				_, _ = fmt.Fprintf(out, "%s: it lacks its triggers until system is restored too\n", d.Name)
+			}
+		}
+		return o.verdict(shortfalls)
+	}
+	// Last, because aliases need their targets and the password in use may be replaced.
+	_, _ = fmt.Fprintf(out, "system: %d users, %d roles and %d aliases from %s\n",
+		len(from.system.Users), len(from.system.Roles), len(from.system.Aliases), from.origin)
+	if !o.dryRun {
+		if err := restoreSystem(ctx, server, from.system, out); err != nil {
+			return err
+		}
+	}
+	return o.verdict(shortfalls)
+}
+
+// verdict returns the error of a restore that has done the rest of its work.
+func (o *restoreOptions) verdict(shortfalls []string) error {
+	if len(shortfalls) == 0 || o.acceptLoss {
+		return nil
+	}
+	return fmt.Errorf("the restore is incomplete, which --accept-data-loss would accept:\n  %s", strings.Join(shortfalls, "\n  "))
+}
