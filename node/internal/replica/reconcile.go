@@ -194,7 +194,7 @@ func (r *reconciler) carryOut(
 			return err
 		}
 		r.n.stopped.Delete(id)
-		r.n.Log.Info("database copy removed", "database", def.Name, "id", id)
+		r.n.Log.Info("replica removed", "database", def.Name, "id", id)
 	}
 	return nil
 }
