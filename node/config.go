@@ -81,6 +81,8 @@ type Config struct {
 	ScrubInterval time.Duration
 	// NoCompression turns off the compression of streams that this server opens to other regions.
 	NoCompression bool
+	// BulkConnections is the most connections to one server that large transfers are spread over; default 32.
+	BulkConnections int
 
 	// SelfHealingGracePeriod is how long a server may be unreachable before its replicas are replaced; default 5
 	// minutes, below 0 never.
@@ -239,6 +241,7 @@ func (c Config) withDefaults() Config {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
+	c.Logger = queuedLog(c.Logger)
 	return c
 }
 
@@ -299,6 +302,9 @@ func (c Config) Validate() error {
 	}
 	if c.DefaultPrimaries < 1 || c.DefaultPrimaries > 11 {
 		errs = append(errs, fmt.Errorf("default primaries count %d: want 1 to 11", c.DefaultPrimaries))
+	}
+	if c.BulkConnections < 0 || c.BulkConnections > bulkConnectionsMax {
+		errs = append(errs, fmt.Errorf("server.cluster.bulk_connections is %d, and must be from 1 to %d", c.BulkConnections, bulkConnectionsMax))
 	}
 	if !admin.DatabaseNamed(c.DefaultDatabase) {
 		errs = append(errs, fmt.Errorf("default database %q: %s", c.DefaultDatabase, admin.DatabaseNameRule))

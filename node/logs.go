@@ -4,6 +4,10 @@ import (
 	"cmp"
 	"log/slog"
 	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
 
 	"graticule/node/internal/logfile"
 	"graticule/node/internal/securitylog"
@@ -31,31 +35,62 @@ type Logs struct {
 	NoSuccessfulLogins bool // the security log leaves them out
 }
 
+// How long a caller waits for a log that does not keep up. The server's log is written on the way to an election or an
+// exit, so its limit is well below Raft's timeouts.
+const (
+	serverLogPatience = 50 * time.Millisecond
+	logFilePatience   = 500 * time.Millisecond
+	logFlushTimeout   = 2 * time.Second
+)
+
+// queuedLog puts a queue in front of the server's log, unless it has one.
+func queuedLog(log *slog.Logger) *slog.Logger {
+	if logfile.QueueOf(log) != nil {
+		return log
+	}
+	return logfile.NewQueue(log, serverLogPatience).Logger()
+}
+
+var logDropsDesc = describe("log_records_dropped_total", "Records that a log has dropped because it could not be written in time.", "log")
+
+func (n *Node) collectLogs(out chan<- prometheus.Metric) {
+	queues := map[string]*logfile.Queue{"server": logfile.QueueOf(n.cfg.Logger)}
+	for _, f := range n.logFiles {
+		queues[strings.TrimSuffix(f.Name(), ".log")] = f.Queue
+	}
+	for name, q := range queues {
+		out <- prometheus.MustNewConstMetric(logDropsDesc, prometheus.CounterValue, float64(q.Dropped()), name)
+	}
+}
+
 // prepareLogs sets both logs up. Their files are created with their first records.
 func (n *Node) prepareLogs() {
-	logs := n.cfg.Logs
+	logs, stream := n.cfg.Logs, n.cfg.Logger
 	file := func(name string) *slog.Logger {
-		path := filepath.Join(cmp.Or(logs.Dir, filepath.Join(n.cfg.DataDir, "logs")), name)
-		f := logfile.New(logfile.Config{Path: path, Size: logs.RotationSize, Keep: logs.RotationKeep, Fallback: n.cfg.Logger})
+		path := filepath.Join(cmp.Or(logs.Dir, filepath.Join(n.cfg.DataDir, "logs")), name+".log")
+		f := logfile.New(logfile.Config{Path: path, Size: logs.RotationSize, Keep: logs.RotationKeep, Fallback: stream})
 		n.logFiles = append(n.logFiles, f)
-		return f.Logger()
+		return f.Queued(logFilePatience)
 	}
 	var security *securitylog.Log
 	switch logs.Security {
 	case LogOff:
 	case LogToStream: // not n.local.Log, whose last records go into diagnostics
-		security = securitylog.New(n.cfg.Logger, !logs.NoSuccessfulLogins)
+		security = securitylog.New(stream, !logs.NoSuccessfulLogins)
 	default:
-		security = securitylog.New(file("security.log"), !logs.NoSuccessfulLogins)
+		security = securitylog.New(file("security"), !logs.NoSuccessfulLogins)
 	}
 	n.sessions.Activity.Security, n.http.Security = security, security
 	if logs.Query == LogToFile || logs.Query == "" && logs.Dir != "" {
-		n.sessions.Activity.QueryFile = file("query.log")
+		n.sessions.Activity.QueryFile = file("query")
 	}
 }
 
 func (n *Node) closeLogs() {
 	for _, f := range n.logFiles {
-		f.Close()
+		if f.Queue.Flush(logFlushTimeout) { // else closing would wait for the disk too
+			f.Close()
+		}
 	}
+	logfile.QueueOf(n.cfg.Logger).Flush(logFlushTimeout)
 }

@@ -7,9 +7,9 @@ import (
 
 	"graticule/node/internal/consoleapi"
 	"graticule/node/internal/local"
+	"graticule/node/internal/observe"
 	"graticule/node/internal/peer"
 	"graticule/node/internal/peerauth"
-	"graticule/replication"
 	"graticule/transport"
 )
 
@@ -34,7 +34,7 @@ func (n *Node) peerStreams() map[transport.Kind]peerStream {
 func (n *Node) servePeers() {
 	n.local.Gate = peerauth.Gate{State: n.local.Catalog.State, SystemMembers: n.system.GroupMembers}
 	n.peers.Ops = n.peerOperations()
-	n.local.Network.StripeTo(func(string) bool { return n.local.FormatLevel() >= replication.Level4 })
+	n.prepareLinks()
 	for kind, s := range n.peerStreams() {
 		n.local.Network.Handle(kind, func(ctx context.Context, header []byte, c transport.Conn) {
 			if err := s.admit(ctx, c.Peer(), header); err != nil {
@@ -108,6 +108,7 @@ func (n *Node) peerOperations() peer.Operations {
 	n.sessions.Analytics.Register(ops)
 	ops.Handle("built-in-key", peerauth.Joiners, n.opAcceptsBuiltInKey)
 	ops.Handle(generationOp, peerauth.Members, n.opGeneration)
+	ops.Handle(observe.ReachOperation, peerauth.Members, n.opReaches)
 	ops.Handle("run", peerauth.Members, n.sessions.RunFor)
 	ops.Handle("trace", peerauth.Members, n.http.OpTrace)
 	ops.Handle(consoleapi.Operation, peerauth.Members, n.http.ConsoleAPI.Inspect)

@@ -1,12 +1,14 @@
 package transport
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/quic-go/quic-go"
@@ -50,7 +52,13 @@ type bulkConn struct {
 type bulkSets struct {
 	mu   sync.Mutex
 	sets map[target]*bulk
+	most atomic.Int64
 }
+
+// LimitBulkConns sets over how many connections to one server large transfers are spread at most; 0 means 32.
+func (e *Endpoint) LimitBulkConns(most int) { e.bulk.most.Store(int64(max(most, 0))) }
+
+func (s *bulkSets) limit() int { return cmp.Or(int(s.most.Load()), 32) }
 
 // bulkTo returns the bulk connections that go where l goes.
 func (e *Endpoint) bulkTo(l *link) *bulk {
@@ -59,7 +67,7 @@ func (e *Endpoint) bulkTo(l *link) *bulk {
 	defer e.bulk.mu.Unlock()
 	b := e.bulk.sets[key]
 	if b == nil {
-		b = &bulk{e: e, target: key, wanted: min(connectionsFirst, e.cfg.Limits.BulkConns)}
+		b = &bulk{e: e, target: key, wanted: min(connectionsFirst, e.bulk.limit())}
 		b.addr, _ = l.conn.RemoteAddr().(*net.UDPAddr)
 		if e.bulk.sets == nil {
 			e.bulk.sets = map[target]*bulk{}
@@ -209,7 +217,7 @@ func (b *bulk) adjust() {
 		load.lost += int(now.PacketsLost) - int(c.adjusted.PacketsLost)
 		c.adjusted = now
 	}
-	b.wanted = min(load.connections(b.wanted), b.e.cfg.Limits.BulkConns)
+	b.wanted = min(load.connections(b.wanted), b.e.bulk.limit())
 }
 
 // maintain closes the connections that have fallen silent, so that their chunks are sent again, and at last all.

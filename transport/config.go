@@ -36,7 +36,6 @@ type Limits struct {
 	PacketIdle     time.Duration // an address no packet goes to is forgotten; default 1 min
 	NewConnsPerSec int           // connection attempts a second before peers must prove their address; default 256
 	StreamWindow   int           // bytes that a stream may receive ahead of its reader; default and at most 32 MiB
-	BulkConns      int           // most connections to one server that large transfers are spread over; default 32
 }
 
 const (
@@ -55,7 +54,6 @@ func (l Limits) withDefaults() Limits {
 	def(&l.PacketQueue, 64)
 	def(&l.PacketIdle, time.Minute)
 	def(&l.NewConnsPerSec, 256)
-	def(&l.BulkConns, 32)
 	def(&l.StreamWindow, streamWindowMax)
 	l.StreamWindow = min(max(l.StreamWindow, streamWindowMin), streamWindowMax)
 	return l

@@ -129,6 +129,7 @@ func generalSettings() []setting {
 		{"graticule.temporary_files.max", "10g", "Most space that temporary files of queries may take.", size(func(c *node.Config) *int64 { return &c.Memory.Spill })},
 		{"server.memory.pagecache.size", "0", "Memory for the graphs and indexes of all databases, at most half of what is available; 0 means a quarter.", size(func(c *node.Config) *int64 { return &c.Memory.PageCache })},
 		{"server.cluster.compression.enabled", "true", "Whether graph data on streams that this server opens to other regions is compressed.", negated(func(c *node.Config) *bool { return &c.NoCompression })},
+		{"server.cluster.bulk_connections", "32", "Most connections to one server that store copies, catch-up and large commits are spread over on a lossy link; at most 256.", atLeast(1, func(c *node.Config) *int { return &c.BulkConnections })},
 		{"db.cluster.raft.log.retained_size", "256m", "Raft log written between two snapshots of a database, and the most that is kept behind one.", size(func(c *node.Config) *int64 { return &c.RaftLogBytes })},
 		{"db.cdc.retention.time", "48h", "How long each replica keeps captured changes, unless the database has the option `cdcRetentionTime`.", duration(func(c *node.Config) *time.Duration { return &c.ChangeRetentionTime }).whileRunning()},
 		{"db.cdc.retention.size", "2g", "Captured changes expire earlier once this much has followed them, counted before compression. A database's option `cdcRetentionSize` replaces it.", size(func(c *node.Config) *int64 { return &c.ChangeRetentionBytes }).whileRunning()},

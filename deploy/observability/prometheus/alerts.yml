@@ -128,6 +128,20 @@ groups:
         annotations:
           summary: "{{ $labels.database }} would not survive the failure that its goal names."
           runbook: docs/alerts.md#graticulesurvivalgoalmissed
+      - alert: GraticuleLinkLossy
+        expr: rate(graticule_link_packets_lost_total[10m]) / rate(graticule_link_packets_sent_total[10m]) > 0.005
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} loses over 0.5 % of its packets to {{ $labels.peer }}."
+          runbook: docs/alerts.md#graticulelinklossy
+      - alert: GraticuleLinkProblem
+        expr: graticule_link_problem{cause!="NO_UDP_ANSWER"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} finds {{ $labels.cause }} at the cluster address of {{ $labels.peer }}."
+          runbook: docs/alerts.md#graticulelinkproblem
       - alert: GraticuleCertificateExpiring
         expr: min by (instance) (graticule_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
         for: 10m

@@ -265,6 +265,32 @@ tests:
               runbook: docs/alerts.md#graticulearchivegap
   - interval: 1m
     input_series:
+      - series: 'graticule_link_packets_sent_total{instance="a", peer="b"}'
+        values: 0+10000x60
+      - series: 'graticule_link_packets_lost_total{instance="a", peer="b"}'
+        values: 0+10x29 300+100x30
+      - series: 'graticule_link_problem{instance="a", peer="b", cause="MTU_TOO_SMALL"}'
+        values: 1x60
+      - series: 'graticule_link_problem{instance="a", peer="c", cause="NO_UDP_ANSWER"}'
+        values: 1x60
+    alert_rule_test:
+      - {alertname: GraticuleLinkLossy, eval_time: 29m, exp_alerts: []}
+      - alertname: GraticuleLinkLossy
+        eval_time: 58m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, peer: b}
+            exp_annotations:
+              summary: a loses over 0.5 % of its packets to b.
+              runbook: docs/alerts.md#graticulelinklossy
+      - alertname: GraticuleLinkProblem
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, peer: b, cause: MTU_TOO_SMALL}
+            exp_annotations:
+              summary: a finds MTU_TOO_SMALL at the cluster address of b.
+              runbook: docs/alerts.md#graticulelinkproblem
+  - interval: 1m
+    input_series:
       - series: 'graticule_standby_lag_seconds{database="orders", instance="a"}'
         values: 1x20 60+60x39
     alert_rule_test:

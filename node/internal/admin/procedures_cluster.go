@@ -80,7 +80,7 @@ func (n *Service) Procedures() []*exec.Procedure {
 			SortByFirst(rows)
 			return rows, nil
 		}).ForAdmins(),
-		exec.Declare("DBMS", "dbms.cluster.checkConnectivity(port-name = null :: STRING, server = null :: STRING) :: (serverId :: STRING, name :: STRING, address :: STRING, mode-constraint :: STRING, port-name :: STRING, port-address :: STRING, result :: STRING)", "Asks every server for a sign of life.", func(c *exec.ProcedureContext, a []graph.Value) ([][]graph.Value, error) {
+		exec.Declare("DBMS", "dbms.cluster.checkConnectivity(port-name = null :: STRING, server = null :: STRING) :: (serverId :: STRING, name :: STRING, address :: STRING, mode-constraint :: STRING, port-name :: STRING, port-address :: STRING, result :: STRING, cause :: STRING, detail :: STRING)", "Dials the cluster address of every server anew, and says why one cannot be reached.", func(c *exec.ProcedureContext, a []graph.Value) ([][]graph.Value, error) {
 			return n.checkConnectivity(c.Context, a), nil
 		}).ForAdmins(),
 		exec.Declare("DBMS", "dbms.cluster.secondaryReplicationDisable(databaseName :: STRING, pause :: BOOLEAN) :: (state :: STRING)", "Keeps the secondary of a database on this server as it is, or has it follow again.", func(_ *exec.ProcedureContext, a []graph.Value) ([][]graph.Value, error) {
@@ -247,22 +247,4 @@ func (n *Service) statusCheck(ctx context.Context, a []graph.Value) ([][]graph.V
 		}
 	}
 	return rows, nil
-}
-
-// checkConnectivity asks the servers through the one port that they have for each other.
-func (n *Service) checkConnectivity(ctx context.Context, a []graph.Value) [][]graph.Value {
-	state, _ := n.Catalog.State()
-	st := n.Replicas.Statuses(ctx)
-	var rows [][]graph.Value
-	for _, srv := range state.Roster() {
-		if a[1].Kind() == graph.KindString && a[1].AsString() != srv.ID && a[1].AsString() != srv.Name || a[0].Kind() == graph.KindString && !strings.EqualFold(a[0].AsString(), "CLUSTER") {
-			continue
-		}
-		result := "SUCCESSFUL"
-		if st[srv.ID] == nil {
-			result = "FAILED"
-		}
-		rows = append(rows, []graph.Value{graph.String(srv.ID), graph.String(srv.Name), graph.String(srv.Bolt), graph.String(srv.Mode), graph.String("CLUSTER"), graph.String(srv.Cluster), graph.String(result)})
-	}
-	return rows
 }

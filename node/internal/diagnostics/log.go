@@ -84,7 +84,8 @@ func (h handler) Handle(_ context.Context, r slog.Record) error {
 
 var (
 	// dataFree are the packages that never handle statements, graph data or users.
-	dataFree = []string{"graticule/transport.", "graticule/region.", "graticule/internal/room.", "graticule/node/internal/clusterkey."}
+	dataFree = []string{"graticule/transport.", "graticule/region.", "graticule/internal/room.", "graticule/node/internal/clusterkey.",
+		"graticule/node/internal/observe.(*LinkMonitor)."}
 	// nameKeys are attributes that hold names and addresses of the cluster's parts.
 	nameKeys = strings.Fields("database group server name region role kind port host addr bolt http to store folder files endpoints")
 	// knownCauses are all that is repeated of any other text. An error can quote a key of the store or a value.

@@ -155,7 +155,7 @@ func (n *Server) clusterEndpoint(w http.ResponseWriter, r *http.Request) {
 		http.NotFound(w, r)
 		return
 	}
-	if yes = yes && !n.Drain.Begun(); !yes {
+	if yes = yes && !n.Drain.Begun() && !n.Disk.Hung(); !yes {
 		w.WriteHeader(http.StatusNotFound)
 	}
 	fmt.Fprint(w, yes)

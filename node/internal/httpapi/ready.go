@@ -54,6 +54,9 @@ func (n *Server) unready() diagnosis.Waiting {
 	if n.Drain.Begun() {
 		return diagnosis.Waiting{For: diagnosis.Stopping}
 	}
+	if n.Disk.Hung() {
+		return diagnosis.Waiting{For: diagnosis.ForDisk}
+	}
 	if !n.Ready.Load() {
 		return n.Waiting()
 	}

@@ -26,6 +26,7 @@ type Server struct {
 
 	Query *queryapi.API
 	Drain readiness.Drain
+	Disk  readiness.Disk
 }
 
 // Deps is what a Server needs from the rest of the server. It is set once, before first use.

@@ -25,7 +25,8 @@ type Config struct {
 
 // File is a log file. It is created with its first record.
 type File struct {
-	cfg Config
+	cfg   Config
+	Queue *Queue // set by Queued
 
 	mu      sync.Mutex
 	file    *os.File // nil until the next record
@@ -40,6 +41,9 @@ func New(cfg Config) *File {
 	cfg.Size, cfg.Keep = cmp.Or(cfg.Size, 20<<20), cmp.Or(cfg.Keep, 7)
 	return &File{cfg: cfg}
 }
+
+// Name returns the name of the file without its folder.
+func (f *File) Name() string { return filepath.Base(f.cfg.Path) }
 
 // Logger returns a logger of all levels that writes to f, with the key "message" as Neo4j has it.
 func (f *File) Logger() *slog.Logger {

@@ -17,6 +17,7 @@ import (
 // of the server are gathered when they are asked for.
 type Metrics struct {
 	Began      time.Time
+	Links      *LinkMonitor // set when the server begins to answer the others
 	Queries    *querystats.Table
 	Statements *prometheus.HistogramVec
 	commits    *prometheus.HistogramVec
