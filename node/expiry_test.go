@@ -1,6 +1,7 @@
 package node_test
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -117,5 +118,46 @@ func TestReadOnlyIsAFence(t *testing.T) {
 		s.on("system", "ALTER DATABASE here SET ACCESS READ WRITE WAIT")
 		s.on("here", "CREATE (:Open)")
 		s.run(s.gateway, "RETURN 1", nil, neo4j.ExecuteQueryWithBookmarkManager(s.host.ExecuteQueryBookmarkManager()))
+	}
+}
+
+// An update that waited for a lock commits before its first row, and a later timeout or termination cannot undo that.
+func TestACommittedUpdateOutlastsItsTermination(t *testing.T) {
+	t.Parallel()
+	s, ctx := startTwoShards(t), t.Context()
+	const update = "MATCH (h:Home) SET h.n = coalesce(h.n, 0) + 1 WITH h UNWIND range(1, 9) AS i RETURN i"
+	const listed = "SHOW TRANSACTIONS YIELD transactionId AS id, metaData, database WHERE metaData.late AND database = $database "
+	for i, way := range []struct {
+		driver          neo4j.DriverWithContext
+		database, query string
+	}{
+		{s.gateway, "here", update},
+		{s.host, "shop", "USE shop.here " + update},
+		{s.gateway, "shop", "USE shop.here " + update},
+	} {
+		release := s.silentClients()["explicit"](time.Hour)
+		session := way.driver.NewSession(ctx, neo4j.SessionConfig{DatabaseName: way.database, FetchSize: 1})
+		var result neo4j.ResultWithContext
+		started := make(chan error, 1)
+		go func() {
+			var err error
+			if result, err = session.Run(ctx, way.query, nil, neo4j.WithTxMetadata(txMetadata{"late": true})); err == nil {
+				result.Next(ctx)
+				err = result.Err()
+			}
+			started <- err
+		}()
+		eventually(t, time.Minute, "the update waits", func() bool {
+			return len(s.run(s.host, "SHOW TRANSACTIONS YIELD status WHERE status STARTS WITH 'Blocked' RETURN status", nil)) > 0
+		})
+		if err := errors.Join(release(), <-started); err != nil {
+			t.Fatal(err)
+		}
+		ended := s.run(way.driver, listed+"TERMINATE TRANSACTIONS id YIELD message RETURN message", txMetadata{"database": way.database})
+		wantPrinted(t, "committed", s.on("here", "MATCH (h:Home) RETURN h.n"), fmt.Sprintf("[[%d]]", i+1))
+		if rest, err := result.Collect(ctx); err != nil || len(rest) != 8 || len(ended) == 0 {
+			t.Errorf("way %d: after %v, %d more rows and %v", i, ended, len(rest), err)
+		}
+		_ = session.Close(ctx)
 	}
 }

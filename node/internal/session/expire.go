@@ -60,13 +60,15 @@ func (t *transaction) expire() {
 	t.free(t.err)
 }
 
-// tookEffect reports whether an auto-commit statement has committed all its work when it started. Its client must
-// then hear of success, however late it asks.
+// tookEffect reports whether an auto-commit statement may have committed while its result is still open. Its client must
+// then hear the true outcome, however late it asks.
 func (r *result) tookEffect() bool {
 	t, s := r.tx, r.statement
 	switch {
 	case t.scope.Mode != txn.AutoCommit:
 		return false
+	case r.rows.Context().Done() == nil: // it has committed, or runs on a server that expires it unless it has
+		return true
 	case t.composite != nil && s.Cut().Whole == nil && t.composite.MayHoldLocks():
 		return false
 	}
