@@ -108,7 +108,14 @@ func TestTracesTellOfFailures(t *testing.T) {
 // A contended update that a follower has the leader run is in one trace with its
 // commit, as are updates that are committed together.
 func TestTracesOfContendedUpdatesAreWhole(t *testing.T) {
-	c := startCluster(t, "north", "south", "west")
+	checkContendedUpdates(t, startCluster(t, "north", "south", "west"))
+}
+
+func TestContendedUpdatesAreForwardedAtLevel1(t *testing.T) {
+	checkContendedUpdates(t, startClusterWith(t, func(_ int, cfg *node.Config) { cfg.MaxFormatLevel = 1 }, "north", "south", "west"))
+}
+
+func checkContendedUpdates(t *testing.T, c *cluster) {
 	maker := c.driver("neo4j", c.members[0])
 	c.run(maker, "CREATE (:Counter {n: 0})", nil)
 	made, err := maker.ExecuteQueryBookmarkManager().GetBookmarks(t.Context())
@@ -153,6 +160,7 @@ func TestTracesOfContendedUpdatesAreWhole(t *testing.T) {
 		}
 		return forwarded && together || t.Failed()
 	})
+	wantPrinted(t, "counter", c.run(maker, "MATCH (c:Counter) SET c.n = c.n + 1 RETURN c.n", nil), fmt.Sprintf("[[%d]]", next))
 }
 
 // The dashboard and the alerts ask for nothing that servers do not tell.

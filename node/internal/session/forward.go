@@ -28,8 +28,11 @@ func (t *transaction) Forward(s txn.Statement, emit func([]graph.Value) error) (
 	m := t.session.m
 	leader := m.Replicas.LeaderOf(t.scope.Context, t.replica.Placement())
 	member, known := m.Members.Topology().Member(leader)
-	if !known || leader == m.ID || member.FormatLevel < int(replication.Level2) { // 0.1.0 takes no routed transactions
+	if !known || leader == m.ID {
 		return txn.ForwardReply{}, txn.ErrNotForwarded
+	}
+	if member.FormatLevel < int(replication.Level2) {
+		return t.forwardAtLevel1(member, s, emit)
 	}
 	executor, err := m.dial(t.scope.Context, leader, true)
 	if err != nil {

@@ -20,7 +20,7 @@ import (
 )
 
 // Forwarded is the leader's reply to the RPC "run", by which servers up to 0.3.0 send a contended auto-commit
-// update. This server only answers it.
+// update. This server sends it only to a leader of format level 1.
 type Forwarded struct {
 	Failure  *status.Error        `json:"failure,omitempty"`
 	Conflict bool                 `json:"conflict,omitempty"` // nothing was done; it may be tried again
