@@ -119,7 +119,7 @@ func (p *pending) transact(t catalog.Trigger) (at replication.Position, end outc
 			return at, dropped, errStopping
 		case end != again:
 			return at, end, err
-		case attempts >= attemptsMin:
+		case attempts >= attemptsMin, readOnly(err):
 			p.stalled()
 		}
 		select {

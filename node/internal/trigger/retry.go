@@ -8,8 +8,8 @@ import (
 	"graticule/status"
 )
 
-// A transaction that certainly had no effect, as during an election or a move, is tried again after 0.1 s, 0.2 s, and
-// so on: at least attemptsMin times, and until its event is retryFor old.
+// A transaction that certainly had no effect, as during an election, a move or READ ONLY, is tried again after 0.1 s,
+// 0.2 s, and so on: at least attemptsMin times, and until its event is retryFor old.
 const (
 	attemptsMin = 8
 	retryFor    = 10 * time.Minute
@@ -45,11 +45,14 @@ func next(a attempt) (outcome, time.Duration) {
 		return succeeded, 0
 	}
 	e := failure.Of(a.err)
-	switch {
-	case a.committed, !e.Transient() && e.Code != status.NotALeader, a.batches && !errors.Is(a.err, ErrNotStarted):
+	switch passes := e.Transient() || e.Code == status.NotALeader || readOnly(a.err); {
+	case a.committed, !passes, a.batches && !errors.Is(a.err, ErrNotStarted):
 		return failed, 0
 	case a.number >= attemptsMin && a.age >= retryFor:
 		return dropped, 0
 	}
 	return again, min(firstPause<<min(a.number-1, attemptsMin), pauseMax)
 }
+
+// readOnly reports whether a run was refused by the access mode, which lasts until an operator changes it.
+func readOnly(err error) bool { return failure.Of(err).Code == status.WriteOnReadOnlyDatabase }

@@ -21,6 +21,7 @@ import (
 	"graticule/internal/testing/golden"
 	"graticule/node/internal/failure"
 	"graticule/replication"
+	"graticule/status"
 )
 
 func TestRetryPolicy(t *testing.T) {
@@ -93,6 +94,25 @@ func TestDatabasesDoNotWaitForEachOther(t *testing.T) {
 		r.Close()
 		if lost := value(t, r.cfg.Runs.WithLabelValues("a", afterAsync, "dropped")); done != 100 || waiting != 100 || lost != 100 {
 			t.Errorf("b has run %v triggers; of a, %v waited and %v were dropped at the end", done, waiting, lost)
+		}
+	})
+}
+
+func TestLaterPhasesOutlastReadOnlyWithoutDelayingTheirClient(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		began := time.Now()
+		r, event := twoDatabases(after, func(context.Context, Transaction) error {
+			if time.Since(began) < time.Minute {
+				return status.New(status.WriteOnReadOnlyDatabase, "42N18", "read only")
+			}
+			return nil
+		})
+		defer r.Close()
+		r.Committed(t.Context(), event("a"), replication.Position{Index: 1}, "")
+		waited := time.Since(began)
+		time.Sleep(retryFor)
+		if runs := value(t, r.cfg.Runs.WithLabelValues("a", after, "succeeded")); waited != 0 || runs != 1 {
+			t.Errorf("the client has waited %v, and the trigger has run %v times", waited, runs)
 		}
 	})
 }
