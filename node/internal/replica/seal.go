@@ -52,14 +52,18 @@ func (n *Set) AwaitSeal(ctx context.Context, def *catalog.Database) error {
 		})
 	}
 	if all.Wait(); !confirmed {
-		return errors.New("no replica has applied it; a quorum of the primaries is needed")
+		return errors.New("no replica has applied it; a quorum of the primaries must be up and have free disk space")
 	}
 	return nil
 }
 
+func awaitSealRequest(def *catalog.Database) peer.Request {
+	return peer.Request{Op: opAwaitSeal, Database: def.ID, Payload: binary.AppendUvarint(nil, def.Seal)}
+}
+
 // sealedAt waits until a server's replica has the seal of def. It gives up when ctx ends or the server is down.
 func (n *Set) sealedAt(ctx context.Context, server string, def *catalog.Database) bool {
-	req := peer.Request{Op: opAwaitSeal, Database: def.ID, Payload: binary.AppendUvarint(nil, def.Seal)}
+	req := awaitSealRequest(def)
 	for {
 		var err error
 		switch {
