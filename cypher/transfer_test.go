@@ -106,23 +106,35 @@ func TestExportedFilesAreImported(t *testing.T) {
 			"graphml('file:///a.gz', {readLabels: true})",
 		"json.all('file:///a.json')":                          importJSON,
 		"json.all('a.json', {jsonFormat: 'JSON_ID_AS_KEYS'})": importJSON,
-		"csv.all('a.csv', {bulkImport: true})": "csv(" +
-			"[n IN ['', '.Named', '.Values.odd `label` <&> a%2Fb%2Ec'] | {fileName: 'a.nodes' + n + '.csv'}], " +
-			"[n IN ['LINK', 'odd type'] | {fileName: 'a.relationships.' + n + '.csv'}], " +
-			"{ignoreBlankString: true, ignoreEmptyCellArray: true}); MATCH (n) REMOVE n.__csv_id",
 	} {
 		if got := from.text("CALL apoc.export." + export + " YIELD nodes, relationships"); got != "[4, 4]" {
 			t.Errorf("%s counts %s", export, got)
 		}
 		to := databaseIn(t, from.ImportDir)
-		want := from
-		if strings.HasPrefix(load, "csv") { // as in APOC, a blank text and a missing one are the same cell
-			want = everyType(t)
-			want.script(`MATCH (a) OPTIONAL MATCH (a)-[r]->() UNWIND [a, r] AS e UNWIND keys(e) AS k
-				WITH e, k WHERE e[k] IS :: STRING NOT NULL AND trim(toStringOrNull(e[k])) = '' SET e[k] = null`)
+		if to.script("CALL apoc.import." + load); to.content() != from.content() {
+			t.Errorf("%s:\n got %s\nwant %s", export, to.content(), from.content())
 		}
-		if to.script("CALL apoc.import." + load); to.content() != want.content() {
-			t.Errorf("%s:\n got %s\nwant %s", export, to.content(), want.content())
+	}
+}
+
+// APOC reads a missing text and an empty one as the same cell. Its option chooses which of them survives, and nothing
+// else may differ.
+func TestExportedCSVIsImported(t *testing.T) {
+	from := everyType(t)
+	if got := from.text("CALL apoc.export.csv.all('a.csv', {bulkImport: true}) YIELD nodes, relationships"); got != "[4, 4]" {
+		t.Errorf("the export counts %s", got)
+	}
+	const files = "[n IN ['', '.Named', '.Values.odd `label` <&> a%2Fb%2Ec'] | {fileName: 'a.nodes' + n + '.csv'}], " +
+		"[n IN ['LINK', 'odd type'] | {fileName: 'a.relationships.' + n + '.csv'}]"
+	for config, difference := range map[string]string{
+		"{ignoreBlankString: true}": "MATCH (a:Values)-[r]->() REMOVE a.empty, r.empty",
+		"{}": "MATCH (c:Named) WHERE c.name IS NULL SET c.name = '', c.min = ''; " +
+			"MATCH ()-[r:LINK]->() WHERE r.label IS NULL SET r.label = ''",
+	} {
+		to, want := databaseIn(t, from.ImportDir), everyType(t)
+		to.script("CALL apoc.import.csv(" + files + ", " + config + "); MATCH (n) REMOVE n.__csv_id")
+		if want.script(difference); to.content() != want.content() {
+			t.Errorf("%s:\n got %s\nwant %s", config, to.content(), want.content())
 		}
 	}
 }
