@@ -91,7 +91,10 @@ func Of(s *catalog.State) *System {
 }
 
 func (e *System) needsLevel4() bool {
-	return slices.ContainsFunc(e.Databases, func(d Database) bool { return d.ChangeRetention != catalog.ChangeRetention{} })
+	return slices.ContainsFunc(e.Databases, func(d Database) bool {
+		return d.ChangeRetention != catalog.ChangeRetention{} ||
+			slices.ContainsFunc(d.Triggers, func(t catalog.Trigger) bool { return t.Language != 0 })
+	})
 }
 
 func (e *System) needsLevel3() bool {

@@ -41,6 +41,9 @@ func (e *System) checkTriggers() error {
 				!holds(t.Selector, graph.KindMap, graph.KindNull) || !holds(t.Params, graph.KindMap) {
 				return fmt.Errorf("trigger %q of database %q needs a statement, a phase, a selector and parameters", t.Name, d.Name)
 			}
+			if !slices.Contains([]int{0, 5, 25}, t.Language) {
+				return fmt.Errorf("trigger %q of database %q is in Cypher %d, which does not exist", t.Name, d.Name, t.Language)
+			}
 		}
 	}
 	return nil

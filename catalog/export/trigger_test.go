@@ -40,3 +40,17 @@ func TestTriggersAreRestored(t *testing.T) {
 		}
 	}
 }
+
+func TestTheLanguageOfATriggerNeedsVersion3(t *testing.T) {
+	s := example()
+	s.Databases["orders"].Triggers = []catalog.Trigger{
+		{Name: "t", Statement: "RETURN 1", Phase: "before", Language: 25, Selector: []byte{0xc0}, Params: []byte{0xa0}},
+	}
+	data := encode(t, s)
+	if e, err := Decode(data); err != nil || e.Version != versionLevel4 || e.Databases[0].Triggers[0].Language != 25 {
+		t.Errorf("decoded %+v (%v)", e, err)
+	}
+	if _, err := Decode([]byte(strings.Replace(string(data), `"before","language":25`, `"before","language":7`, 1))); err == nil {
+		t.Error("Cypher 7 is accepted")
+	}
+}
