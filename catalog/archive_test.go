@@ -37,8 +37,8 @@ func TestSealFollowsAccess(t *testing.T) {
 		archive, src string
 		want         uint64
 	}{
-		{true, "", "", 0}, {true, "a", "b", 0}, {true, "a", "", 1}, {true, "a", "", 1},
-		{false, "a", "", 2}, {true, "a", "", 3}, {true, "", "", 4},
+		{false, "", "", 0}, {true, "a", "b", 0}, {true, "a", "", 1}, {true, "a", "", 1},
+		{false, "a", "", 2}, {true, "a", "", 3}, {true, "", "", 3}, {false, "", "", 4}, {true, "", "", 5},
 	} {
 		d.ReadOnly, d.Archive.URI, d.Standby.PullURI = step.readOnly, step.archive, step.src
 		if d.Reseal(); d.Seal != step.want {
