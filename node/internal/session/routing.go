@@ -142,7 +142,8 @@ func (m *Manager) servers(def *catalog.Database) []routing.Server {
 	all := make([]routing.Server, 0, len(state.Servers))
 	for _, srv := range state.Roster() {
 		member, _ := t.Member(srv.ID)
-		c := routing.Candidate{ID: srv.ID, Address: srv.Bolt, Region: srv.Region, Role: def.Role(srv.ID)}
+		// Gossip knows an address first. Until a clone has a quorum, its catalog has those of the original.
+		c := routing.Candidate{ID: srv.ID, Address: cmp.Or(member.Bolt, srv.Bolt), Region: srv.Region, Role: def.Role(srv.ID)}
 		if def.ID == local.SystemGroup && peerauth.Enabled(state, srv.ID) {
 			c.Role = "primary"
 		}
