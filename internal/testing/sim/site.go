@@ -56,11 +56,12 @@ func (s *site) forget(m *server) {
 
 func (s *site) close() {
 	for _, m := range s.servers() {
+		s.forget(m)
 		m.retire()
 	}
 }
 
-// next returns the servers that run in turn, or any if none does.
+// next returns the servers that run in turn, or any if none does. The site must not be closed.
 func (s *site) next() *server {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -113,6 +113,7 @@ var _ = addStep("drop-and-restore", step{
 		if db.archive == "" || db.pair != nil {
 			return
 		}
+		db.site.require("CREATE DATABASE remaining IF NOT EXISTS", nil) // a cluster without any creates its default anew
 		var load []*client
 		for range 4 {
 			load = append(load, db.site.newClient())
