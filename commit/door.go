@@ -3,6 +3,7 @@ package commit
 import (
 	"context"
 	"errors"
+	"math/rand/v2"
 	"sync"
 	"time"
 
@@ -36,6 +37,7 @@ type Door struct {
 
 	wall  func() time.Time
 	level func() replication.FormatLevel // may be nil
+	nonce uint32                         // names the epochs of this leader; no term outlasts a Door
 
 	wantedCapture func() graphstore.CaptureSetting // may be nil
 
@@ -57,7 +59,7 @@ type Door struct {
 // NewDoor makes the door of a database whose log is group and whose state is
 // store; traces may be nil.
 func NewDoor(group *consensus.Group, store *graphstore.Store, now func() time.Time, traces *telemetry.Telemetry) *Door {
-	return &Door{group: group, store: store, now: now, wall: now, traces: traces}
+	return &Door{group: group, store: store, now: now, wall: now, traces: traces, nonce: rand.Uint32()}
 }
 
 // Applied is where a commit landed.

@@ -17,7 +17,7 @@ func (d *Door) Stamp(wall func() time.Time, level func() replication.FormatLevel
 func (d *Door) Envelope(kind replication.EntryKind, term uint64, payload []byte) replication.Envelope {
 	env := replication.Envelope{Kind: kind, Term: term, Time: d.wall().UnixNano(), Payload: payload}
 	if h := d.store.History(); h.Tracked() || d.level != nil && d.level() >= replication.Level4 {
-		env.History = h.Tag(term)
+		env.History = h.Tag(term, d.nonce)
 	}
 	return env
 }

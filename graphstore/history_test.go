@@ -25,7 +25,8 @@ func openStrict(t *testing.T, dir string) *Store {
 // applyTagged applies the next entry as its leader would propose it.
 func applyTagged(t *testing.T, s *Store, kind replication.EntryKind, term uint64, payload []byte) (replication.Entry, error) {
 	t.Helper()
-	env := replication.Envelope{Kind: kind, Term: term, History: s.History().Tag(term), Payload: payload}
+	tag := s.History().Tag(term, uint32(history.DigestOf(payload))) // leaders differ as their first entries do
+	env := replication.Envelope{Kind: kind, Term: term, History: tag, Payload: payload}
 	e := replication.Entry{Term: term, Index: s.Applied().Index + 1, Data: env.Append(nil)}
 	results, err := s.Apply([]replication.Entry{e})
 	if err != nil {

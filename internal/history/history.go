@@ -14,8 +14,6 @@ const (
 	// epochsMax bounds the epochs that are kept. A history that is older than all of another's cannot be compared with it.
 	epochsMax = 64
 	epochSize = 5 * 8
-	// firstTag is the tag of the entries with which a log begins to be tracked.
-	firstTag = 1
 )
 
 var (
@@ -82,21 +80,27 @@ func (h History) with(e epoch) History {
 	return h
 }
 
-// Tag returns the tag for an entry that the leader of a term proposes. h must have all entries of earlier terms.
-func (h History) Tag(term uint64) uint64 {
+// Tag returns the tag for an entry that the leader of a term proposes. h must have all entries of earlier terms. The nonce
+// is random, and the same for all that this leader proposes in the term.
+//
+// All entries of an epoch have one tag, which is its id. So entries that are proposed before the first one is applied
+// are told from those of another leader of the same term, too.
+func (h History) Tag(term uint64, nonce uint32) uint64 {
 	if last := h.count() - 1; last >= 0 && h.epoch(last).term == term {
 		return h.epoch(last).id
 	}
-	return h.tagAfter(h.count()-1, h.written)
+	return uint64(h.link())<<32 | uint64(max(nonce, 1))
 }
 
-// tagAfter returns the tag of the entries that follow epoch i, which has ended at an index, until their leader has
-// applied the first of them.
-func (h History) tagAfter(i int, end uint64) uint64 {
-	if i < 0 {
-		return firstTag
+// link returns the upper half of the id of the next epoch. It depends on the last one, and on where that has ended.
+func (h History) link() uint32 {
+	if !h.Tracked() {
+		return 0
 	}
-	return max(h.epoch(i).id+end*0x9e3779b97f4a7c15, firstTag+1)
+	var both [16]byte
+	binary.BigEndian.PutUint64(both[:], h.epoch(h.count()-1).id)
+	binary.BigEndian.PutUint64(both[8:], h.written)
+	return max(uint32(DigestOf(both[:])>>32), 1)
 }
 
 // Next returns the history with one more entry, or ErrDiverged if that entry's tag is of another log.
@@ -104,20 +108,17 @@ func (h History) Next(e replication.Entry) (History, error) {
 	next := h
 	next.Index, next.Term, next.Digest = e.Index, e.Term, 0
 	env, err := replication.DecodeEnvelope(e.Data)
-	if err != nil || env.Term != e.Term || env.History == 0 && !h.Tracked() { // it has no effect, or nothing tracks it
+	if err != nil || env.Term != e.Term || env.History == 0 { // it has no effect, or nothing tracks it
 		return next, nil //nolint:nilerr // whoever applies the entry judges its bytes
 	}
-	last := h.count() - 1
-	continues := last >= 0 && h.epoch(last).term == e.Term
-	fits := env.History == 0 || env.History == h.Tag(e.Term) || continues && env.History == h.tagAfter(last-1, h.epoch(last).after)
-	if !fits || e.Term < h.Term {
+	if env.History != h.Tag(e.Term, uint32(env.History)) || e.Term < h.Term {
 		return h, fmt.Errorf("%w: transaction %d continues another history", ErrDiverged, e.Index)
 	}
-	if !continues {
+	if last := h.count() - 1; last < 0 || h.epoch(last).term != e.Term {
 		if last < 0 {
 			h.written = e.Index - 1
 		}
-		next = next.with(epoch{e.Index, e.Term, max(DigestOf(e.Data), firstTag+1), h.written, h.commits})
+		next = next.with(epoch{e.Index, e.Term, env.History, h.written, h.commits})
 	}
 	if next.written = e.Index; env.Kind == replication.KindChangeset || env.Kind == replication.KindMirror {
 		next.commits++

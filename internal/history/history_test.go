@@ -43,7 +43,7 @@ func (l *log) lead(who string, commits, inFlight int) *log {
 	var tag uint64
 	for i := range commits {
 		if i%inFlight == 0 {
-			tag = l.end().Tag(l.term)
+			tag = l.end().Tag(l.term, uint32(DigestOf([]byte(who))))
 		}
 		env := replication.Envelope{Kind: replication.KindChangeset, Term: l.term, History: tag}
 		env.Payload = fmt.Append(nil, who, len(l.entries))
@@ -159,7 +159,7 @@ func BenchmarkNext(b *testing.B) {
 	l := newLog().lead("a", 3, 1)
 	h, e := l.states[3], l.entries[3]
 	for b.Loop() {
-		if _, err := h.Next(e); err != nil || h.Tag(e.Term) == 0 {
+		if _, err := h.Next(e); err != nil || h.Tag(e.Term, 1) == 0 {
 			b.Fatal(err)
 		}
 	}
