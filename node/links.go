@@ -83,13 +83,16 @@ func (n *Node) collectLinks(out chan<- prometheus.Metric) {
 		link
 		cause transport.Cause
 	}
-	problems := map[problem]bool{}
+	problems := map[problem]float64{}
+	for l := range total { // so that a dashboard can tell no problem from no data
+		problems[problem{link: l}] = 0
+	}
 	for id, f := range n.local.Metrics.Links.Figures() {
 		if s := state.Servers[id]; s != nil && f.Cause != "" {
-			problems[problem{link{s.Name, s.Region}, f.Cause}] = true
+			problems[problem{link{s.Name, s.Region}, f.Cause}] = 1
 		}
 	}
-	for p := range problems {
-		emit(linkProblemDesc, prometheus.GaugeValue, 1, p.link, string(p.cause))
+	for p, value := range problems {
+		emit(linkProblemDesc, prometheus.GaugeValue, value, p.link, string(p.cause))
 	}
 }

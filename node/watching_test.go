@@ -166,7 +166,7 @@ func checkContendedUpdates(t *testing.T, c *cluster) {
 // The dashboard and the alerts ask for nothing that servers do not tell.
 func TestWatchedMetricsAreThere(t *testing.T) {
 	tls := ownAuthority(t, time.Now().Add(time.Hour)) // only certificates from files have an expiry
-	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.BoltTLS = tls }, "north", "south", "north")
+	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.BoltTLS, cfg.Triggers = tls, true }, "north", "south", "north")
 	d := c.driver("neo4j", c.members[0])
 	c.run(d, "CREATE (:Counter {n: 0})", nil)
 	if _, _, err := c.autoCommit(d, "RETURN 1 / 0"); err == nil {
@@ -199,6 +199,8 @@ func TestWatchedMetricsAreThere(t *testing.T) {
 	s.do("system", "ALTER DATABASE neo4j SET OPTION archiveURI '%s'", archive)
 	s.do("system", "CREATE REPLICA DATABASE standby OPTIONS {replicaConfig: {pullURI: '%s'}} WAIT", archive)
 	s.awaits("system", "CALL dbms.archive.standbys() YIELD error RETURN error IS NULL", "[true]")
+	s.do("system", "CALL apoc.trigger.install('neo4j', 'counted', 'RETURN 1', {phase: 'after'})")
+	c.run(d, "CREATE (:Triggering)", nil)
 	metric := regexp.MustCompile(`graticule_\w+`)
 	told := map[string]bool{}
 	for _, m := range c.members {
