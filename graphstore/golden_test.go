@@ -295,7 +295,7 @@ func TestNewerFormatsAreRefused(t *testing.T) {
 	}
 	for name, data := range map[string][]byte{
 		"envelope":  {2, 1, 0, 1, 0},
-		"flag":      {1, 1, 2, 1, 0},
+		"flag":      {1, 1, 4, 1, 0},
 		"kind":      (&replication.Envelope{Kind: 99, Term: 1}).Append(nil),
 		"changeset": change(changesetVersion+1, 0, 0, 0),
 	} {

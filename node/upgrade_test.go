@@ -58,7 +58,8 @@ func TestIdempotencyKeysArePerUserOnceTheFormatLevelRises(t *testing.T) {
 
 func TestConsistencyCheckFindsADivergedReplica(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, "eu", "eu", "eu")
+	// From level 4 on, a replica that has skipped an entry is quarantined before any check can name it.
+	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.MaxFormatLevel = 3 }, "eu", "eu", "eu")
 	d := c.driver("bolt", c.members[1])
 	check := func(database string) string {
 		return fmt.Sprint(c.run(d, "CALL dbms.cluster.checkConsistency('"+database+"') YIELD status RETURN status", nil))
