@@ -15,9 +15,6 @@ import (
 func (c *conn) handle(parent context.Context, msg []byte) {
 	d := &c.decoder
 	*d = packstream.Decoder{B: msg, UTC: c.options.UTC, Vectors: c.options.Vectors, Room: c.server.cfg.Room}
-	if c.state <= stateAuthentication { // before a large list is made; checkLoginSize sees only what was
-		d.Room = func(int64) error { return loginTooLarge() }
-	}
 	tag, fields := d.StructHeader()
 	if d.Err != nil {
 		c.failure(unreadable(d.Err))
@@ -50,6 +47,9 @@ func (c *conn) handle(parent context.Context, msg []byte) {
 		return
 	}
 	err := sized(tag, fields)
+	if err == nil && c.state <= stateAuthentication && declaresMore(msg, loginValuesMax) {
+		err = loginTooLarge()
+	}
 	if err == nil && c.state == stateReady && (tag == msgBegin || tag == msgRun) {
 		err = c.stay()
 	}
@@ -61,9 +61,7 @@ func (c *conn) handle(parent context.Context, msg []byte) {
 		err = c.hello(ctx, d)
 	case msgLogon:
 		if m := d.Map(); d.Err == nil {
-			if err = checkLoginSize(m); err == nil {
-				err = c.logon(ctx, c.auth(m))
-			}
+			err = c.logon(ctx, c.auth(m))
 		}
 	case msgLogoff:
 		if err = c.session.Logoff(ctx); err == nil {
@@ -188,9 +186,6 @@ func (c *conn) hello(ctx context.Context, d *packstream.Decoder) error {
 	d.In("extra")
 	if d.Err != nil {
 		return nil // handle reports it
-	}
-	if err := checkLoginSize(m); err != nil {
-		return err
 	}
 	switch agent, _ := m.Get("user_agent"); agent.Kind() {
 	case graph.KindString:

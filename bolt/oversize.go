@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"graticule/graph"
 	"graticule/status"
 )
 
@@ -45,23 +44,44 @@ func loginTooLarge() error {
 		"and %d values.", loginMessageMax>>10, loginValuesMax)
 }
 
-// checkLoginSize refuses the fields of HELLO or LOGON if they are too many.
-func checkLoginSize(m *graph.Map) error {
-	pending := []graph.Value{graph.MapOf(m)}
-	for i := 0; i < len(pending); i++ {
-		var inner *graph.Map
-		if pending[i].Kind() == graph.KindMap {
-			inner = pending[i].AsMap()
+// declaresMore reports whether the lists, maps and structures of a message have more items than the limit. It only reads
+// their headers, so that nothing is allocated for a message that is refused. What is malformed is left to the decoder.
+func declaresMore(msg []byte, limit int) bool {
+	for left := uint64(limit); len(msg) > 0; {
+		var items, skip uint64
+		marker := msg[0]
+		msg = msg[1:]
+		switch high, low := marker&0xF0, uint64(marker&0x0F); {
+		case high == 0x80: // short string
+			skip = low
+		case high == 0x90, high == 0xA0: // short list, short map
+			items = low
+		case high == 0xB0: // structure, with its tag
+			items, skip = low, 1
+		case marker == 0xC1: // float
+			skip = 8
+		case marker >= 0xC8 && marker <= 0xCB: // integer
+			skip = 1 << (low & 3)
+		case marker >= 0xCC && marker <= 0xD2: // bytes, string
+			skip, msg = cutSize(msg, 1<<(low&3))
+		case marker >= 0xD4 && marker <= 0xDA: // list, map
+			items, msg = cutSize(msg, 1<<(low&3))
 		}
-		items := pending[i].AsListOrNil()
-		if len(pending)+len(items)+inner.Len() > loginValuesMax {
-			return loginTooLarge()
+		if skip > uint64(len(msg)) || items > uint64(len(msg)) { // the decoder stops here too
+			return false
+		} else if items > left {
+			return true
 		}
-		pending = append(pending, items...)
-		for j := range inner.Len() {
-			_, v := inner.At(j)
-			pending = append(pending, v)
-		}
+		left, msg = left-items, msg[skip:]
 	}
-	return nil
+	return false
+}
+
+// cutSize reads a big-endian size of so many bytes.
+func cutSize(msg []byte, width int) (size uint64, rest []byte) {
+	width = min(width, len(msg))
+	for _, b := range msg[:width] {
+		size = size<<8 | uint64(b)
+	}
+	return size, msg[width:]
 }
