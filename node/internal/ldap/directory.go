@@ -180,7 +180,9 @@ func (d *Directory) withConnection(ctx context.Context, use func(*connection) er
 	}
 	defer c.close()
 	used := d.preferred.Load()
-	if err = use(c); err != nil && !errors.Is(err, ErrRefused) { // it accepts connections but does not work
+	err = use(c)
+	abandoned := errors.Is(ctx.Err(), context.Canceled)
+	if err != nil && !errors.Is(err, ErrRefused) && !abandoned { // it accepts connections but does not work
 		d.preferred.CompareAndSwap(used, (used+1)%int32(len(d.servers)))
 	}
 	return err

@@ -122,6 +122,9 @@ func (p *Provider) refreshAfter(ctx context.Context, after time.Time) error {
 	}
 	p.fetchedAt = time.Now()
 	if p.fetchErr = p.fetch(ctx); p.fetchErr != nil {
+		if errors.Is(ctx.Err(), context.Canceled) { // net/http returns the cause, which is no answer for other callers
+			p.fetchErr = ctx.Err()
+		}
 		p.fetchErr = fmt.Errorf("%w: %w", ErrUnavailable, p.fetchErr)
 		if restored := p.restored.Load(); restored != nil && !p.known.Load().published && ctx.Err() == nil {
 			p.known.Store(restored)
