@@ -170,6 +170,8 @@ func (a *API) login(r *http.Request) (*caller, error) {
 			text := "Invalid credential."
 			if auth.Scheme == "none" {
 				text = "No authentication header supplied."
+			} else if _, reason, told := strings.Cut(e.Message, "authentication failure: "); told { // to the holder of a valid token
+				text = "Invalid credential: " + reason
 			}
 			return nil, status.New(status.Unauthorized, e.GQLStatus, "%s", text)
 		}
