@@ -10,7 +10,9 @@ import (
 	"graticule/node/internal/auth"
 )
 
-var mayDiagnose = allOf("server_management")
+func mayDiagnose(g *auth.Grants, _ *http.Request) error {
+	return g.MayExport(auth.Copy{Outlet: auth.Diagnostics})
+}
 
 func (n *Server) serveDiagnostics(w http.ResponseWriter, r *http.Request) {
 	g, loggedIn := r.Context().Value(grantsKey{}).(*auth.Grants)
