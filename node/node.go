@@ -415,6 +415,9 @@ func (n *Node) serveHTTP(group *errgroup.Group, listen string, secure *tls.Confi
 	}
 	s := &http.Server{Handler: h, ReadHeaderTimeout: 5 * time.Second, ReadTimeout: requestTimeout, IdleTimeout: idleTimeout, MaxHeaderBytes: 64 << 10}
 	s.ErrorLog = httpErrorLog(n.local.Log)
+	if !n.cfg.NoAuth {
+		httpapi.LimitStrangers(s)
+	}
 	n.httpServers = append(n.httpServers, s)
 	group.Go(func() error {
 		if err := s.Serve(l); !errors.Is(err, http.ErrServerClosed) {

@@ -61,7 +61,17 @@ func (n *Authenticator) attempt(ctx context.Context, bytes int, logIn func(conte
 	if refusal, ok := errors.AsType[*LoginError](err); ok && errors.Is(context.Cause(ctx), errCrowdedOut) {
 		refusal.Reason = errCrowdedOut
 	}
+	if notify, ok := ctx.Value(onLoginKey{}).(func()); ok && err == nil {
+		notify()
+	}
 	return p, err
+}
+
+type onLoginKey struct{}
+
+// OnLogin returns a context in which each successful login calls notify.
+func OnLogin(ctx context.Context, notify func()) context.Context {
+	return context.WithValue(ctx, onLoginKey{}, notify)
 }
 
 // verifyPassword lets one login at a time hash its password. Unlike a mutex, the queue can be left.

@@ -80,3 +80,18 @@ func TestTokensThatSayTooLittle(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyASuccessfulLoginNotifies(t *testing.T) {
+	n, s, issuer := providersFor(t)
+	if err := n.Configure(s); err != nil {
+		t.Fatal(err)
+	}
+	logins := 0
+	ctx := OnLogin(t.Context(), func() { logins++ })
+	if _, err := n.LogInWithToken(ctx, "forged"); err == nil || logins != 0 {
+		t.Errorf("a forged token: %v, %d logins", err, logins)
+	}
+	if _, err := n.LogInWithToken(ctx, issuer.Token("ada", nil)); err != nil || logins != 1 {
+		t.Errorf("a valid token: %v, %d logins", err, logins)
+	}
+}
