@@ -111,7 +111,8 @@ func TestEveryPeerOperationWithEveryCaller(t *testing.T) {
 	var kinds []transport.Kind // found by asking, so that a handler outside the table is walked too
 	for k := 1; k < 256; k++ {
 		kind := transport.Kind(k)
-		if kind == transport.Gossip || kind == transport.Packet || kind == transport.Admin {
+		const echo = 10 // the transport ends this stream itself, and it carries nothing
+		if kind == transport.Gossip || kind == transport.Packet || kind == transport.Admin || kind == echo {
 			continue
 		}
 		_, err := peers["enabled"].exchange(kind, "", nil)
