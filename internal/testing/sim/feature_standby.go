@@ -54,7 +54,7 @@ var _ = addStep("promote", step{
 	needs: "standby", weight: 8, args: choices{"planned": "yes no", "failback": "yes no"},
 	run: func(w *world, a args) {
 		standby := w.standby()
-		if standby == nil {
+		if standby == nil || standby.follows.Load().archive == "" && a.yes("planned") { // nothing would reach it
 			return
 		}
 		source, complete := standby.follows.Load(), w.archivedUntil().Add(-2*time.Second)

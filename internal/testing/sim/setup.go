@@ -44,6 +44,7 @@ func (w *world) setUp() {
 		}
 	}
 	w.settle()
+	w.ready = time.Now()
 	w.main.startClients()
 }
 

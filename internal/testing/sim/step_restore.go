@@ -21,6 +21,9 @@ func (w *world) restore(s *site, from string, options ...string) (string, error)
 
 func timestamp(t time.Time) string { return t.UTC().Format(time.RFC3339Nano) }
 
+// ago returns a past time, but none before the databases had their lists.
+func (w *world) ago(d time.Duration) time.Time { return time.Now().Add(-min(d, time.Since(w.ready))) }
+
 func earlier(a, b time.Time) time.Time {
 	if b.Before(a) {
 		return b
@@ -36,7 +39,7 @@ var _ = addStep("restore-beside", step{
 		if db.archive == "" {
 			return
 		}
-		name, until, archived := w.unique("copy"), time.Now().Add(-a.duration("ago")), w.archivedUntil()
+		name, until, archived := w.unique("copy"), w.ago(a.duration("ago")), w.archivedUntil()
 		out, err := w.restore(db.site, db.archive, "--as", name, "--until", timestamp(until))
 		if err != nil {
 			return
@@ -61,7 +64,7 @@ var _ = addStep("restore-replace", step{
 			return
 		}
 		began := time.Now()
-		until := began.Add(-a.duration("ago"))
+		until := w.ago(a.duration("ago"))
 		options := []string{"--replace", db.name, "--until", timestamp(until)}
 		if a.yes("archived") {
 			options = append(options, "--archive-uri", w.newArchiveURI())

@@ -32,7 +32,8 @@ type world struct {
 	bucket    *simhost.Bucket
 	laptop    *simhost.Process // of all clients and commands
 	identity  node.TLSFiles
-	recipient string // the public key of encrypted archives
+	recipient string    // the public key of encrypted archives
+	ready     time.Time // when the set-up ended
 	history   history
 	names     atomic.Int64 // makes them unique
 
