@@ -137,6 +137,7 @@ func (e *Endpoint) handle(s *stream) {
 	e.layer(s, flags, token)
 	switch {
 	case kind == echoKind && len(header) == 0:
+		s.onClose = nil // on a dedicated connection, the transfer goes on
 		_ = s.Close()
 		return
 	case kind == chunkKind:

@@ -100,10 +100,13 @@ func (e *Endpoint) answers(ctx context.Context, l *link) bool {
 // roundTrip opens an empty stream and waits until the peer ends it. Releases without echoKind end an empty gossip
 // stream without complaint.
 func roundTrip(ctx context.Context, l *link) error {
-	kind := echoKind
 	if l.process == (process{}) {
-		kind = Gossip
+		return roundTripOf(ctx, l, Gossip)
 	}
+	return roundTripOf(ctx, l, echoKind)
+}
+
+func roundTripOf(ctx context.Context, l *link, kind Kind) error {
 	q, err := l.conn.OpenStreamSync(ctx)
 	if err != nil {
 		return err

@@ -92,7 +92,7 @@ func (e *Endpoint) deliverChunk(home *link, chunk []byte, taken func()) {
 			via, release = c.link, func() { b.release(c) }
 		} else if refusals++; refusals == 1 {
 			// The whole link may be out. Only if the peer answers and still takes no connection does home carry the chunk.
-			if roundTrip(e.ctx, home) != nil || !sleep(e.ctx, bulkRetry) {
+			if roundTripOf(e.ctx, home, echoKind) != nil || !sleep(e.ctx, bulkRetry) {
 				return
 			}
 			continue

@@ -147,6 +147,16 @@ func TestChunksSurviveTheirConnections(t *testing.T) {
 	}
 }
 
+// The question whether the link is up again is a second stream, whose end must not close the dedicated connection.
+func TestADedicatedTransferOutlastsABlackout(t *testing.T) {
+	onWAN(t, 80*time.Millisecond, func(t *testing.T, w *wan) {
+		a, b := w.start(t, "a", addrA), w.start(t, "b", addrB)
+		time.AfterFunc(500*time.Millisecond, func() { w.set(func() { w.loss = 1 }) })
+		time.AfterFunc(11500*time.Millisecond, func() { w.set(func() { w.loss = 0.1 }) })
+		transfer(t, a.DialDedicated, b, 12<<20)
+	})
+}
+
 func TestASlowReaderHoldsUpOnlyItsWriter(t *testing.T) {
 	onWAN(t, 20*time.Millisecond, func(t *testing.T, w *wan) {
 		a, b := w.start(t, "a", addrA, func(c *Config) { c.Limits.StreamWindow = 1 << 20 }), w.start(t, "b", addrB)
