@@ -23,7 +23,13 @@ type detector struct {
 	servers map[string]*outage // only those that are down, or were recently
 	// successors holds, for servers that are down, the one that has come back in their place with an empty folder.
 	successors map[string]string
+	// namesakes holds for how long two servers with one name have both been up.
+	namesakes map[[2]string]time.Duration
+	elapsed   time.Duration // between the last two calls of observe
 }
+
+// sideBySide is how long two servers must both be up to be namesakes. Gossip may take a while to miss the older one.
+const sideBySide = 30 * time.Second
 
 type outage struct {
 	down   bool
@@ -36,8 +42,9 @@ func (d *detector) observe(down []string, elapsed, grace time.Duration) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.servers == nil {
-		d.servers = map[string]*outage{}
+		d.servers, d.namesakes = map[string]*outage{}, map[[2]string]time.Duration{}
 	}
+	d.elapsed = elapsed
 	for id, o := range d.servers {
 		o.lasted += elapsed
 		if o.down != slices.Contains(down, id) {
@@ -56,14 +63,23 @@ func (d *detector) observe(down []string, elapsed, grace time.Duration) {
 }
 
 // observeSuccessors notes the servers whose data is gone, so that waiting for them is of no use. A successor must hold
-// no replica when it is first seen: otherwise it is just another server with the same name.
+// no replica when it is first seen, and must not have run beside the other: otherwise it is just another server with the
+// same name.
 func (d *detector) observeSuccessors(state *catalog.State, down []string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	successors := map[string]string{}
-	for _, id := range down {
-		next := state.Successor(id, func(other string) bool { return !slices.Contains(down, other) })
+	for id := range state.Servers {
+		next := state.Successor(id, func(other string) bool { return other != id && !slices.Contains(down, other) })
 		if next == nil {
+			continue
+		}
+		pair := [2]string{id, next.ID}
+		if !slices.Contains(down, id) {
+			d.namesakes[pair] += d.elapsed
+			continue
+		}
+		if d.namesakes[pair] > sideBySide {
 			continue
 		}
 		holds := slices.ContainsFunc(state.Sorted(), func(db *catalog.Database) bool { return db.Role(next.ID) != "" })

@@ -25,6 +25,13 @@ func TestAServerThatCameBackEmptyIsLostAtOnce(t *testing.T) {
 	if got := look(&d, "old"); got["old"] != catalog.Lost || got["new"] != catalog.Stable {
 		t.Errorf("with the new one up: %v", got)
 	}
+	var beside detector
+	for range sideBySide/time.Second + 1 {
+		look(&beside)
+	}
+	if got := look(&beside, "old"); got["old"] != catalog.Down {
+		t.Errorf("after both have run side by side: %v", got)
+	}
 	state.Events = emptyFolderEvents(state, d.successorOf, 1)
 	if len(state.Events) != 1 || !strings.Contains(state.Events[0].Message, "ENABLE SERVER 'new'") ||
 		len(emptyFolderEvents(state, d.successorOf, 2)) > 0 {

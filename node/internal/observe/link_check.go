@@ -4,8 +4,11 @@ import (
 	"context"
 	"fmt"
 	"net/netip"
+	"slices"
+	"strings"
 	"time"
 
+	"graticule/catalog"
 	"graticule/region"
 	"graticule/transport"
 )
@@ -72,7 +75,11 @@ func (m *LinkMonitor) Check(ctx context.Context, server string) LinkCheck {
 		return LinkCheck{true, loopbackProblem(address, m.Members.Announced(server), m.Network.Links()[server].Remote)}
 	}
 	if state, _ := m.Catalog.State(); state.Servers[server] != nil {
-		if next := state.Successor(server, m.isAlive); next != nil {
+		// An enabled one may be just a namesake, unless the leader of system has judged otherwise.
+		reported := slices.ContainsFunc(state.Events, func(e catalog.Event) bool {
+			return e.Kind == catalog.EventEmptyFolder && strings.Contains(e.Message, server)
+		})
+		if next := state.Successor(server, m.isAlive); next != nil && (next.State == "Free" || reported) {
 			return LinkCheck{false, transport.Problem{Cause: EmptyFolder, Detail: state.EmptyFolderMessage(server, next)}}
 		}
 	}
