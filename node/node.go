@@ -85,7 +85,7 @@ func New(cfg Config) (*Node, error) {
 		return nil, err
 	}
 	n := &Node{cfg: cfg}
-	n.local.Host = cfg.Host
+	n.local.Host, n.local.FlushLog = cfg.Host, logfile.QueueOf(cfg.Logger).Flush
 	n.local.Log, n.local.ConfiguredName, n.local.DataDir = n.recentLog.Tee(cfg.Logger), cfg.Name, cfg.DataDir
 	n.local.Log = observe.Throttled(n.local.Log, "replication keeps failing", "did not trust a server")
 	n.local.EmulatedRTT = emulated(cfg.Emulate).RTT

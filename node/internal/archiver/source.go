@@ -198,7 +198,9 @@ func (r *replicaSource) Checkpoint(ctx context.Context, first bool) (_ *checkpoi
 }
 
 func (r *replicaSource) emptyCheckpoint(store, dir string) error {
-	empty, err := graphstore.Open(graphstore.Config{Dir: store, Room: r.s.Room, PageCache: r.s.Replicas.PageCache, Logger: r.s.Log})
+	empty, err := graphstore.Open(graphstore.Config{
+		Dir: store, Room: r.s.Room, PageCache: r.s.Replicas.PageCache, Logger: r.s.Log, OnFatal: r.s.Fatal,
+	})
 	if err != nil {
 		return err
 	}

@@ -26,6 +26,7 @@ type Resources struct {
 	EmulatedRTT    map[string]time.Duration // added on purpose, by cluster address
 	Host           *host.Host
 	Log            *slog.Logger
+	FlushLog       func(limit time.Duration) bool
 	ID             string // UUID
 	Traces         *telemetry.Telemetry
 	Metrics        observe.Metrics
@@ -47,5 +48,8 @@ type Resources struct {
 // Fatal ends the server because one of its stores cannot go on. It does not return.
 func (r *Resources) Fatal(err error) {
 	r.Log.Error("a store cannot go on", "error", err)
+	if r.FlushLog != nil {
+		r.FlushLog(time.Second) // no longer: the log may be on the disk that hangs
+	}
 	r.Host.Exit(3)
 }

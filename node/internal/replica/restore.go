@@ -133,7 +133,10 @@ func (n *Set) restore(ctx context.Context, a *archive.Archive, s Seed, keys back
 	log, logged := n.Log.With("database", s.Name, "archive", s.URI), time.Now()
 	result, err := a.Restore(ctx, archive.Restore{
 		Until: s.Until, Keys: keys, Now: n.Clock.Now(), Level: n.FormatLevel(),
-		Store: graphstore.Config{Dir: dir, Room: n.Room, Buffer: n.StoreBuffer(), PageCache: n.PageCache, Logger: log, Level: n.FormatLevel},
+		Store: graphstore.Config{
+			Dir: dir, Room: n.Room, Buffer: n.StoreBuffer(), PageCache: n.PageCache, Logger: log, Level: n.FormatLevel,
+			OnFatal: n.Fatal,
+		},
 		Progress: func(p archive.Progress) {
 			if shown.Store(&Restoring{s.Name, s.URI, p}); time.Since(logged) > progressLogInterval {
 				logged = time.Now()
