@@ -285,7 +285,7 @@ func (u *uploader) ship(ctx context.Context) error {
 		}
 		began := time.Now()
 		full, err := u.shipSegment(work)
-		if err == nil && confirming && !(full && hurried) {
+		if err == nil && confirming && (!full || !hurried) {
 			err = u.confirm(work)
 		}
 		switch {

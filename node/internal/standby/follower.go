@@ -126,7 +126,7 @@ func (f *follower) pullOnce(ctx context.Context) error {
 		b, _ := c.BreakAfter(end)
 		return fmt.Errorf("%w; unless the files come back, create the standby anew", f.archive.Explain(b))
 	}
-	if err := f.ending.Err(); err != nil && len(chain) > 0 && f.surveyed == surveyed {
+	if err := f.ending.Err(); err != nil && len(chain) > 0 && f.surveyed.Equal(surveyed) {
 		f.nextSurvey = time.Time{} // the source may have come back
 	} else if err != nil {
 		return err
