@@ -99,7 +99,9 @@ func (f *follower) promote(ctx context.Context, p Promotion) (out Promoted, _ er
 		if ctx.Err() != nil || !f.d.LeadsHere() {
 			return out, commit.ErrNotLeader
 		}
-		if err != nil && (p.Planned || errors.Is(err, commit.ErrNotLeader)) {
+		// The source of a switchover may have been shut down after READ ONLY. Its silence then only gives a warning.
+		handedOver := errors.Is(err, errQuiet) && f.baseAhead.IsZero() && graphstore.Sealed(f.d.Store.Mode().Source.Seal)
+		if err != nil && (p.Planned && !handedOver || errors.Is(err, commit.ErrNotLeader)) {
 			return out, err
 		}
 		if out.Warnings, err = weigh(p, f.status(), err); err != nil {
