@@ -93,6 +93,7 @@ func (a *administration) pauseAndFlush(d *catalog.Database) (caughtUp bool) {
 	caughtUp = a.flushOnce(d)
 	a.step.expiry = time.Now().Add(replica.PauseLease - replica.HoldReserve - time.Second)
 	a.n.Replicas.PauseCommits(a.ctx, d, replica.PauseLease)
+	a.step.resume = func() { a.n.Replicas.PauseCommits(context.WithoutCancel(a.ctx), d, 0) }
 	return caughtUp && a.flush(d)
 }
 
@@ -133,7 +134,7 @@ func (a *administration) refuseLoss(d *catalog.Database, verb, remedy string) er
 	}
 	loss := known.loss()
 	if loss != "" && !s.acceptsLoss {
-		a.n.Replicas.PauseCommits(context.WithoutCancel(a.ctx), d, 0)
+		a.step.abandon()
 		return status.New(status.ExecutionFailed, "50N42", "Failed to %s the specified database '%s', which is unchanged: "+
 			"%s. See dbms.archive.status(). To lose those commits, %s.", verb, d.Name, loss, remedy)
 	}

@@ -47,11 +47,29 @@ type step struct {
 
 	renew func(context.Context) error // of the holds on the source; nil without any
 
+	resume func() // ends the pause of a database's commits; nil without one, and once the command may have been sent
+
 	archiving archiving
 }
 
 // expired tells whether the step has to be thought out again although the catalog is the same.
 func (s *step) expired() bool { return !s.expiry.IsZero() && time.Now().After(s.expiry) }
+
+func (s *step) abandon() {
+	if s.resume != nil {
+		s.resume()
+		s.resume = nil
+	}
+}
+
+// Abandon lets the databases commit again that were paused for commands which will never be sent. d may be nil.
+func (d *Draft) Abandon() {
+	if d != nil {
+		for _, s := range d.steps {
+			s.abandon()
+		}
+	}
+}
 
 // administration is the attempt to carry out one command on what the catalog
 // holds now.
@@ -94,6 +112,7 @@ func (c *commander) carryOut(ctx context.Context, think func(*administration) (o
 		err = d.commit(ctx, c)
 	}
 	if err != nil {
+		s.abandon()
 		return outcome{}, adminFailure(err)
 	}
 	s.told = true
@@ -190,6 +209,9 @@ func (d *Draft) propose(ctx context.Context, n *Service, t Caller) error {
 	}
 	if size := len(c.Encode()); size > draftMax {
 		return status.New(status.TransactionOutOfMemory, "51N71", "The administration commands of the transaction take %d MiB, more than the limit of %d MiB. Commit them in parts.", size>>20, draftMax>>20)
+	}
+	for _, s := range d.steps {
+		s.resume = nil
 	}
 	sending, stop := d.whileValid(context.WithoutCancel(ctx)) // it may be made whatever ends the transaction now
 	defer stop()

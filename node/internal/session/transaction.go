@@ -234,6 +234,7 @@ func (t *transaction) free(outcome error) {
 	}
 	t.freed = true
 	t.rollback(outcome)
+	t.draft.Abandon()
 	if t.timer != nil {
 		t.timer.Stop()
 	}
