@@ -51,7 +51,7 @@ type Database struct {
 
 	Policy catalog.Policy `json:"policy,omitzero"`
 
-	// ID tells whether the archive is of this history. From format level 4 on, and only with an archive.
+	// ID tells whether an archive or a backup is of this history. From format level 4 on.
 	ID      string          `json:"id,omitempty"`
 	Archive catalog.Archive `json:"archive,omitzero"`
 	Standby catalog.Standby `json:"standby,omitzero"`
@@ -77,7 +77,7 @@ func Of(s *catalog.State) *System {
 			Archive: archive, Standby: d.Standby, Capture: d.Capture.Mode, Triggers: d.Triggers,
 			ChangeRetention: d.Capture.Retention,
 		})
-		if archive.URI != "" && s.Level() >= replication.Level4 {
+		if s.Level() >= replication.Level4 {
 			out.Databases[len(out.Databases)-1].ID = d.ID
 		}
 	}

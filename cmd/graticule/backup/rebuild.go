@@ -11,6 +11,7 @@ import (
 	"graticule/catalog/export"
 	"graticule/internal/objectstore"
 	"graticule/replication/archive"
+	"graticule/replication/backup"
 )
 
 // source is a cluster to rebuild.
@@ -91,13 +92,36 @@ func (o *restoreOptions) archivedCluster(ctx context.Context, a *archive.Archive
 		if uri != "" {
 			why = o.checkArchive(ctx, d, uri)
 		}
-		if _, backedUp := from.seeds[d.Name]; why == "" {
+		file, backedUp := from.seeds[d.Name]
+		switch {
+		case why == "":
 			from.seeds[d.Name] = seed{uri, true}
-		} else if from.skippable[d.Name] = why; backedUp {
+		case backedUp && o.ofAnotherHistory(ctx, d, file.location):
+			delete(from.seeds, d.Name)
+			from.skippable[d.Name] = fmt.Sprintf("%s, and %s is from before it was replaced or recreated", why, file.location)
+		case backedUp:
 			_, _ = fmt.Fprintf(out, "%s: its backup is used, because %s\n", d.Name, why)
+		default:
+			from.skippable[d.Name] = why
 		}
 	}
 	return from, nil
+}
+
+// ofAnotherHistory reports whether a backup is known to be of an earlier database with this name. One that cannot be
+// read from here is left to the servers.
+func (o *restoreOptions) ofAnotherHistory(ctx context.Context, d export.Database, location string) bool {
+	file, err := objectstore.Open(ctx, location)
+	if err != nil {
+		return false
+	}
+	defer func() { _ = file.Close() }()
+	plain, err := o.keys.Decrypt(file)
+	if err != nil {
+		return false
+	}
+	meta, err := backup.ReadMeta(plain)
+	return err == nil && d.ID != "" && d.ID != meta.ID
 }
 
 // checkArchive returns notCurrent for the archive at a URI. One that cannot be read from here is left to the servers.
