@@ -86,6 +86,9 @@ func (db *database) endReplacement() {
 	time.Sleep(3 * time.Second) // servers may take this long to learn of a replacement
 	w.disturb()
 	w.settle()
+	if db.archive != "" { // the status has an error only once the uploader has tried
+		_, _ = db.site.system("CALL dbms.archive.flush($name, 10)", map[string]any{"name": db.name})
+	}
 	db.archive, db.leftArchive = "", true
 	for _, row := range db.site.require("CALL dbms.archive.status()", nil).rows {
 		problem, _ := row["error"].(string)
@@ -166,12 +169,17 @@ var _ = addStep("backup", step{
 
 // A new cluster is rebuilt from the archives. If that reports success, it has every database as it is now.
 var _ = addStep("rebuild", step{
-	needs: "archive", weight: 2, args: choices{"backups": "no yes"},
+	needs: "archive", weight: 2, args: choices{"backups": "no yes stale"},
 	run: func(w *world, a args) {
 		w.settle()
 		began := time.Now()
-		if a.yes("backups") {
+		if a["backups"] != "no" {
 			_, _ = w.command(backup.Command(), "--all", "--from", w.main.next().httpAddress(), "--to-path", clusterFolder)
+		}
+		if db := w.database(w.main, 0); a["backups"] == "stale" && db != nil { // its backup is then of another history
+			time.Sleep(2 * time.Second)
+			steps["recreate"].run(w, args{"db": "0"})
+			began = time.Now()
 		}
 		for _, db := range w.live(w.main) {
 			if db.follows.Load() != nil {
@@ -188,7 +196,11 @@ var _ = addStep("rebuild", step{
 			return
 		}
 		for _, source := range w.live(w.main) {
-			db := w.derive(source, s, source.name, began)
+			complete := began
+			if source.archive == "" && a["backups"] == "no" { // an earlier step may have left a backup
+				complete = time.Time{}
+			}
+			db := w.derive(source, s, source.name, complete)
 			db.retired.Store(true)
 			if err := within(10*time.Second, db.verify); err != nil {
 				w.fail("rebuild-incomplete", "the rebuild reported success, and %v cannot be read: %v", db, err)
