@@ -98,6 +98,7 @@ def test_switchover_and_failover(site, key, tmp_path):
     a.apply(orders=active | {"read_only": True})
     assert "was promoted at transaction" in b.apply(orders=standby | {"promote": "planned"})
     b.order(3)
+    eventually(lambda: b.archives() == {"orders": True})  # it has inherited the recipients
     assert "cannot be undone" in b.refusal(orders=standby)
     b.apply(orders={"archive": b1})
 

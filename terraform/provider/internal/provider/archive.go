@@ -75,7 +75,8 @@ func (a *archive) options() parameters {
 }
 
 // read takes the options column of SHOW DATABASES. It ignores an archive that Terraform has not set, which the next
-// apply would otherwise end.
+// apply would otherwise end. It likewise ignores a retention and recipients that Terraform has not set: a standby or a
+// restored database inherits them, and the next apply would shorten its archive or continue it in plain text.
 func (a *archive) read(options row) {
 	if a.ArchiveURI == nil {
 		return
@@ -85,6 +86,7 @@ func (a *archive) read(options row) {
 		*a = archive{}
 		return
 	}
+	imported := *a.ArchiveURI == ""
 	if !sameLocation(*a.ArchiveURI, uri) {
 		a.ArchiveURI = &uri
 	}
@@ -92,8 +94,11 @@ func (a *archive) read(options row) {
 	if retention.Seconds != 0 { // no number of days, so it differs from any configuration
 		retention.Days = 0
 	}
-	if a.RetentionDays != nil || retention.Days != defaultRetentionDays {
+	if a.RetentionDays != nil || imported && retention.Days != defaultRetentionDays {
 		a.RetentionDays = &retention.Days
+	}
+	if a.Recipients == nil && !imported {
+		return
 	}
 	if a.Recipients = options.texts("archiveRecipients"); len(a.Recipients) == 0 {
 		a.Recipients = nil
@@ -107,7 +112,7 @@ func (a *archive) changes(old *archive, params parameters) (removals, settings [
 		return nil, nil
 	}
 	if a.ArchiveURI == nil {
-		return []string{"REMOVE OPTION archiveURI"}, nil // which takes the others with it
+		return []string{"REMOVE OPTION archiveURI"}, nil // the others stay, for an archive that begins anew
 	}
 	for _, option := range slices.Sorted(maps.Keys(have)) {
 		if want[option] == nil {
