@@ -28,6 +28,7 @@ test("the cluster view shows the window and lag of an archive and of its standby
     await expect(page.getByRole("alert")).toHaveCount(0);
   } finally {
     await app.open("Query");
+    await system("ALTER DATABASE orders IF EXISTS REMOVE OPTION archiveURI"); // it lacks a commit, so a drop is refused
     await app.run(":use system; DROP DATABASE spare IF EXISTS; DROP DATABASE orders IF EXISTS WAIT");
     await expect.poll(() => system("SHOW DATABASES YIELD name WHERE name IN ['orders', 'spare']")).toEqual([]);
   }
