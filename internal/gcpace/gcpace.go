@@ -27,8 +27,9 @@ type Pacer struct {
 	most    int64 // bytes it may grant
 	granted int64
 	cached  func() int64
-	percent int       // as last set
-	last    time.Time // of the cycle before
+	percent int         // as last set
+	last    time.Time   // of the cycle before
+	calming *time.Timer // pending while garbage is granted
 	ended   atomic.Bool
 }
 
@@ -68,6 +69,7 @@ func (p *Pacer) cycled() {
 	now := time.Now()
 	p.granted = grant(p.granted, now.Sub(p.last), p.most)
 	p.last = now
+	p.awaitCalm()
 	if next := percentBeside(live(), p.cached(), p.granted); next != p.percent {
 		p.percent = next
 		debug.SetGCPercent(next)
@@ -76,6 +78,21 @@ func (p *Pacer) cycled() {
 		}
 	}
 	p.watch()
+}
+
+// awaitCalm ends a grant when no cycle has come for a while. An idle process has none, and would keep the garbage of its
+// last burst for minutes.
+func (p *Pacer) awaitCalm() {
+	if p.calming != nil {
+		p.calming.Stop()
+	}
+	if p.granted > 0 {
+		p.calming = time.AfterFunc(calm+time.Millisecond, func() {
+			if !p.ended.Load() {
+				debug.FreeOSMemory()
+			}
+		})
+	}
 }
 
 // grant gives what may be granted until the next cycle, after one that came so
