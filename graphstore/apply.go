@@ -244,10 +244,10 @@ type appliedID struct {
 type dedupe struct {
 	mu      *sync.RWMutex
 	origins map[[16]byte]*originLog
-	tokens  map[string]uint64
+	tokens  map[string]tokenRank
 	order   []string // client tokens, oldest first
 
-	scoped    map[string]uint64 // newest index of the scoped tokens, by the digest of their key
+	scoped    map[string]tokenRank // newest rank of the scoped tokens, by the digest of their key
 	tokensMax int
 }
 
@@ -258,8 +258,8 @@ type originLog struct {
 }
 
 func newDedupe() dedupe {
-	return dedupe{mu: &sync.RWMutex{}, origins: map[[16]byte]*originLog{}, tokens: map[string]uint64{},
-		scoped: map[string]uint64{}, tokensMax: tokensKept}
+	return dedupe{mu: &sync.RWMutex{}, origins: map[[16]byte]*originLog{}, tokens: map[string]tokenRank{},
+		scoped: map[string]tokenRank{}, tokensMax: tokensKept}
 }
 
 func (d *dedupe) find(id CommitID, token string, batch []appliedID) (uint64, bool) {
@@ -309,7 +309,7 @@ func (d *dedupe) record(ids []appliedID) (out []pair) {
 		if a.token == "" {
 			continue
 		}
-		d.addToken(a.token, a.index)
+		d.addToken(a.token, rankAt(a.index))
 		put(append([]byte{prefixClient}, a.token...), binary.AppendUvarint(nil, a.index))
 		if len(d.order) > d.tokensMax {
 			put(append([]byte{prefixClient}, d.evictToken()...), nil)

@@ -260,8 +260,8 @@ func TestGoldenStore(t *testing.T) {
 		all.rels.add(graph.RelID(i))
 	}
 	tokens := map[uint64]string{}
-	for token, index := range s.seen.tokens {
-		tokens[index] = token
+	for token, rank := range s.seen.tokens {
+		tokens[rank.index()] = token
 	}
 	var ids []appliedID
 	for origin, log := range s.seen.origins {

@@ -3,6 +3,7 @@ package graphstore
 import (
 	"cmp"
 	"crypto/sha256"
+	"encoding/binary"
 	"slices"
 	"strings"
 )
@@ -45,6 +46,30 @@ func storedToken(token string) string {
 	return token[:scopeSize] + digest(token[scopeSize:])
 }
 
+// tokenRank orders tokens from the oldest to the newest, without ties. Ranks up to tokensKept belong to the tokens that
+// a database inherited with its first state; those of its own log follow. 0 is no rank.
+type tokenRank uint64
+
+func rankAt(index uint64) tokenRank { return tokenRank(index + tokensKept) }
+
+// index is that of an entry whose state has the token's commit. The first state of a database is at index 1.
+func (r tokenRank) index() uint64 { return uint64(max(r, tokensKept+1) - tokensKept) }
+
+func (r tokenRank) stored() []byte {
+	b := binary.AppendUvarint(nil, r.index())
+	if r <= tokensKept {
+		b = binary.AppendUvarint(b, uint64(r))
+	}
+	return b
+}
+
+func (r *reader) tokenRank() tokenRank {
+	if index := r.uvarint(); len(r.b) == 0 {
+		return rankAt(index)
+	}
+	return tokenRank(r.uvarint())
+}
+
 // findToken returns the index of the commit that used a token. batch holds the commits that are applied but not yet
 // recorded, with stored tokens. The answer must not depend on where a batch begins, since that differs by replica.
 func (d *dedupe) findToken(token string, batch []appliedID) (uint64, bool) {
@@ -54,7 +79,7 @@ func (d *dedupe) findToken(token string, batch []appliedID) (uint64, bool) {
 	} else {
 		keyDigest = digest(token)
 	}
-	index := max(d.tokens[stored], d.tokens[plain], d.scoped[keyDigest])
+	rank := max(d.tokens[stored], d.tokens[plain], d.scoped[keyDigest])
 	evicted := len(d.order) - d.tokensMax
 	for _, a := range batch {
 		if a.token == "" {
@@ -62,20 +87,20 @@ func (d *dedupe) findToken(token string, batch []appliedID) (uint64, bool) {
 		}
 		evicted++
 		if a.token == stored || a.token == plain || isScoped(a.token) && a.token[scopeSize:] == keyDigest {
-			index = a.index
+			rank = rankAt(a.index)
 		}
 	}
-	if evicted > 0 && index <= d.tokens[d.order[evicted-1]] {
+	if rank == 0 || evicted > 0 && rank <= d.tokens[d.order[evicted-1]] {
 		return 0, false
 	}
-	return index, index != 0
+	return rank.index(), true
 }
 
-func (d *dedupe) addToken(stored string, index uint64) {
-	d.tokens[stored] = index
+func (d *dedupe) addToken(stored string, rank tokenRank) {
+	d.tokens[stored] = rank
 	d.order = append(d.order, stored)
 	if isScoped(stored) {
-		d.scoped[stored[scopeSize:]] = max(index, d.scoped[stored[scopeSize:]])
+		d.scoped[stored[scopeSize:]] = max(rank, d.scoped[stored[scopeSize:]])
 	}
 }
 
@@ -94,7 +119,7 @@ func (d *dedupe) evictToken() string {
 func (d *dedupe) sortTokens() {
 	loaded := make([]appliedID, len(d.order))
 	for i, token := range d.order {
-		loaded[i] = appliedID{token: token, index: d.tokens[token]}
+		loaded[i] = appliedID{token: token, index: uint64(d.tokens[token])}
 	}
 	slices.SortFunc(loaded, func(a, b appliedID) int { return cmp.Compare(a.index, b.index) })
 	for i, a := range loaded {

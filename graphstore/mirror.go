@@ -155,12 +155,11 @@ func (r *reader) mode() (m Mode) {
 // FoundStandby is Found for a database that mirrors the log which the checkpoint comes from. It keeps the ids of past
 // commits, by which duplicates in that log are known, and therefore the index too: theirs must not lie in the future.
 func FoundStandby(dir string, incarnation uint64) error {
-	return found(dir, func(st *state) (forget bool) {
+	return found(dir, func(st *state) {
 		st.mode = Mode{Mirroring: true, Source: SourcePosition{Index: st.position.Index, Time: st.time, Seal: st.mode.Seal}}
 		st.source, st.history = st.history, history.History{}
 		index := max(st.position.Index, 1)
 		st.position = replication.Founding(incarnation)
 		st.position.Index = index
-		return false
-	})
+	}, keepCommits)
 }

@@ -126,8 +126,8 @@ func (s *state) metadataIn(span pebble.KeyRange, seen *dedupe) (pairs []pair) {
 			return true
 		})
 	}
-	for token, index := range seen.tokens {
-		add(append([]byte{prefixClient}, token...), binary.AppendUvarint(nil, index))
+	for token, rank := range seen.tokens {
+		add(append([]byte{prefixClient}, token...), rank.stored())
 	}
 	return pairs
 }

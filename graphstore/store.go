@@ -342,7 +342,7 @@ func (st *state) loadKey(key, value []byte, seen *dedupe, defs **schema) error {
 		id.Sequence = binary.BigEndian.Uint64(key[17:])
 		seen.add(id, r.uvarint())
 	case prefixClient:
-		seen.addToken(string(key[1:]), r.uvarint())
+		seen.addToken(string(key[1:]), r.tokenRank())
 	default:
 		return ErrDamaged
 	}

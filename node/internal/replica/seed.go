@@ -147,6 +147,8 @@ func (n *Set) stage(ctx context.Context, database string, s Seed) (result *archi
 	}
 	if err == nil && s.Standby {
 		err = graphstore.FoundStandby(dir, s.Incarnation)
+	} else if err == nil && n.FormatLevel() >= replication.Level4 {
+		err = graphstore.FoundWithKeys(dir, s.Incarnation, n.Clock.Now())
 	} else if err == nil {
 		err = graphstore.FoundAt(dir, s.Incarnation, n.Clock.Now())
 	}
