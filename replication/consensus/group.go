@@ -321,7 +321,7 @@ func (g *Group) TermFloor() uint64 { return g.floor.Load() }
 // raft.ErrRaftShutdown.
 func (g *Group) await(ctx context.Context, f raft.Future) error {
 	answer := make(chan error, 1)
-	go func() { answer <- f.Error() }()
+	go func() { answer <- answerOf(f, g.stop) }()
 	select {
 	case err := <-answer:
 		return err

@@ -65,9 +65,7 @@ func (g *Group) Propose(data []byte) *Pending {
 
 // outcomes waits for the answers to proposals, all in one goroutine, which runs
 // while there are any: the answers to a batch come together, so that it is woken
-// once for all of them. The library leaves proposals without an answer that stand
-// in its queues when it shuts down; the goroutine then stays with the first of
-// them, and Wait ends by itself.
+// once for all of them.
 type outcomes struct {
 	mu      sync.Mutex
 	queue   []*Pending
@@ -95,7 +93,7 @@ func (o *outcomes) run() {
 		}
 		o.mu.Unlock()
 		for i, p := range batch {
-			p.err = p.future.Error()
+			p.err = answerOf(p.future, p.group.stop)
 			close(p.done)
 			batch[i] = nil
 		}
