@@ -256,3 +256,22 @@ func TestTheLastVoterOfSystemGetsASuccessor(t *testing.T) {
 		t.Errorf("the repair is %+v", r)
 	}
 }
+
+func TestADeallocatedServerLeavesAnEvenSystemGroup(t *testing.T) {
+	for _, c := range []struct{ voters, down, from string }{
+		{"eu1 eu2", "", "eu1"},
+		{"eu1 eu2 eu3", "", ""},
+		{"eu1 eu2 eu3 eu4", "eu4", "eu1"},
+		{"eu2 eu3", "", ""},
+	} {
+		s, voters := newScene(), strings.Fields(c.voters)
+		for _, name := range append(voters, "eu1") {
+			s.addServer(name)
+		}
+		s.Servers["eu1"].State = "Deallocated"
+		r := s.SystemRepair(SystemGroup{Leader: voters[0], Voters: voters, Bootstrap: 1}, map[string]Liveness{c.down: Lost})
+		if r == nil && c.from != "" || r != nil && r.From != c.from {
+			t.Errorf("%+v: the repair is %+v", c, r)
+		}
+	}
+}

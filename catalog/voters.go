@@ -34,6 +34,9 @@ func (srv *Server) mayVote() bool {
 	return srv.State == "Enabled" && srv.Mode != "SECONDARY" && !srv.SystemSecondary
 }
 
+// HasSystemCandidate reports whether any server could be given a vote on the system database.
+func (s *State) HasSystemCandidate() bool { return slices.ContainsFunc(s.Roster(), (*Server).mayVote) }
+
 // SystemRepair plans the next change of the system database's voters; nil when there is none. A replacement takes
 // two calls: the first adds a voter, which brings the group over its limit, and the second removes one.
 func (s *State) SystemRepair(g SystemGroup, servers map[string]Liveness) *Repair {
@@ -74,11 +77,15 @@ func (s *State) SystemRepair(g SystemGroup, servers map[string]Liveness) *Repair
 		return &Repair{Move: Move{Database: "system", From: from, To: to, Mode: primary}, Reason: reason}
 	}
 	calm := !slices.ContainsFunc(g.Voters, p.down)
+	leaving := slices.IndexFunc(g.Voters, func(id string) bool { return s.Servers[id] != nil && s.Servers[id].State == "Deallocated" })
 	switch {
 	case best != nil && len(g.Voters) < size:
 		return change("", best.ID, fmt.Sprintf("the cluster is large enough for %d voters", size))
 	case best != nil && !slices.ContainsFunc(g.Voters, s.stays):
 		return change("", best.ID, "all voters are being removed")
+	case leaving >= 0 && len(g.Voters)%2 == 0 && p.quorate(without(g.Voters, g.Voters[leaving])):
+		// An even group survives no more than the next smaller one, and may need the process that is about to be stopped.
+		return change(g.Voters[leaving], "", s.ServerName(g.Voters[leaving])+" is deallocated")
 	case !g.Healing || worst == nil:
 		return nil
 	case len(g.Voters) > limit && p.lost(worst.ID) && (best == nil || len(standing) >= size || len(g.Voters)%2 == 0):

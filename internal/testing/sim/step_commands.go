@@ -73,8 +73,17 @@ var _ = addStep("replace-server", step{
 		}
 		if err == nil {
 			old.mayExit.Add(1)
-			s.forget(old)                              // a dropped server answers no command
-			_, _ = s.insist("DROP SERVER $name", name) // an attempt with an unknown outcome may have dropped it
+			s.forget(old) // a dropped server answers no command
+			err := within(2*convergence, func() error {
+				_, err := s.system("DROP SERVER $name", name)
+				if r, e := s.system("SHOW SERVERS YIELD name WHERE name = $name", name); e == nil && len(r.rows) == 0 {
+					return nil // also by an attempt with an unknown outcome
+				}
+				return err
+			})
+			if err != nil {
+				w.fail("command-stuck", "%s cannot be dropped: %v", old.name, err)
+			}
 			old.retire()
 			w.disturb()
 		}

@@ -17,6 +17,9 @@ import (
 // silencePatience is how long a command waits for a server that gossip calls available and that does not answer.
 const silencePatience = 3 * time.Second
 
+// handoverPatience is how long DROP SERVER waits for a successor to get a vote, an election, and the loss of the old vote.
+const handoverPatience = 15 * time.Second
+
 // statuses are the answers of all servers, by server and database.
 type statuses = map[string]map[string]replica.Status
 
@@ -85,26 +88,44 @@ func (a *administration) electable(d *catalog.Database) bool {
 	return quorate
 }
 
-// checkSystemQuorum refuses to drop a voter that the system database cannot do without.
+// checkSystemQuorum returns once the system database does without a server, whose process may be stopped as soon as it is
+// dropped. If that takes a change of voters, it waits for the leader to make it.
 func (a *administration) checkSystemQuorum(srv *catalog.Server) error {
-	return a.patiently(func(answers statuses) error {
-		voters := replica.LeaderStatus(answers, local.SystemGroup).Voters
-		if len(voters) == 0 {
-			return status.New(status.LeaderSwitch, "51N34", "The system database has no leader now, and nothing was changed. "+
-				"Run the command again.")
+	for until := time.Now().Add(handoverPatience); ; {
+		var pending bool
+		err := a.patiently(func(answers statuses) (err error) {
+			pending, err = a.systemNeeds(srv, answers)
+			return err
+		})
+		if !pending || time.Now().After(until) || !local.Sleep(a.ctx, local.DutyInterval) {
+			return err
 		}
-		rest := slices.DeleteFunc(slices.Clone(voters), func(id string) bool { return id == srv.ID || a.state.Servers[id] == nil })
-		up := slices.DeleteFunc(slices.Clone(rest), func(id string) bool { return answers[id] == nil })
-		switch {
-		case !slices.Contains(voters, srv.ID), lifecycle.Quorate(rest, up):
-			return nil
-		case len(rest) == 0:
-			return status.New(invalidServer, "51N44", "Unable to drop server '%s': it is the only primary of the system "+
-				"database. Enable a server that may host primaries, and wait until it has become one.", srv.Name)
-		}
-		return status.New(invalidServer, "51N44", "Unable to drop server '%s': the system database would lose its quorum. "+
-			"Start or drop these servers first: %s.", srv.Name, a.others(rest, up))
-	})
+	}
+}
+
+// systemNeeds returns why the system database needs a server, and whether that is about to end.
+func (a *administration) systemNeeds(srv *catalog.Server, answers statuses) (pending bool, _ error) {
+	voters := replica.LeaderStatus(answers, local.SystemGroup).Voters
+	if len(voters) == 0 {
+		return true, status.New(status.LeaderSwitch, "51N34", "The system database has no leader now, and nothing was changed. "+
+			"Run the command again.")
+	}
+	rest := slices.DeleteFunc(slices.Clone(voters), func(id string) bool { return id == srv.ID || a.state.Servers[id] == nil })
+	up := slices.DeleteFunc(slices.Clone(rest), func(id string) bool { return answers[id] == nil })
+	switch {
+	case !slices.Contains(voters, srv.ID), lifecycle.Quorate(voters, up):
+		return false, nil
+	case lifecycle.Quorate(rest, up) && (srv.State == "Free" || a.state.Level() < replication.Level4):
+		return false, nil // its vote is taken only after the drop
+	case lifecycle.Quorate(rest, up):
+		return true, status.New(status.LeaderSwitch, "51N34", "Server '%s' still hands over its vote on the system database, "+
+			"and nothing was changed. Run the command again.", srv.Name)
+	case len(rest) == 0:
+		return a.state.HasSystemCandidate(), status.New(invalidServer, "51N44", "Unable to drop server '%s': it is the only "+
+			"primary of the system database. Enable a server that may host primaries, and wait until it has become one.", srv.Name)
+	}
+	return false, status.New(invalidServer, "51N44", "Unable to drop server '%s': the system database would lose its quorum. "+
+		"Start or drop these servers first: %s.", srv.Name, a.others(rest, up))
 }
 
 // patiently repeats a check of the servers' statuses for a moment before it accepts a refusal: a busy server answers

@@ -42,6 +42,8 @@ func (n *Controller) reconcileSystemVoters(ctx context.Context, state *catalog.S
 	}
 	var err error
 	switch {
+	case r.From == n.ID:
+		return g.StepDown() // the next leader takes this server's vote
 	case r.From != "":
 		// It stays a learner: if it returns it reopens its group, and must still be sent the catalog there.
 		err = g.Demote(r.From)
