@@ -33,7 +33,7 @@ func (r *Runner) dispatch(client context.Context, e *Event, awaited, async []cat
 	if len(awaited) == 0 && len(async) == 0 {
 		return replication.Position{}
 	}
-	p := &pending{r: r, event: e, since: time.Now(), stalled: func() {}}
+	p := &pending{r: r, event: e, stalled: func() {}}
 	b := r.admit(e)
 	if b == nil {
 		last := p.run(awaited)
@@ -65,7 +65,6 @@ func (r *Runner) dispatch(client context.Context, e *Event, awaited, async []cat
 type pending struct {
 	r       *Runner
 	event   *Event
-	since   time.Time
 	stalled func() // lets the client go
 }
 
@@ -74,6 +73,7 @@ func (p *pending) run(triggers []catalog.Trigger) (last replication.Position) {
 	cfg, database := &p.r.cfg, p.event.database.Name
 	for _, t := range triggers {
 		at, end, err := p.transact(t)
+		p.r.ended.Add(1)
 		for _, o := range []outcome{succeeded, failed, dropped} { // so that the first failure is an increase
 			if runs := cfg.Runs.WithLabelValues(database, t.Phase, string(o)); o == end {
 				runs.Inc()
@@ -103,6 +103,7 @@ func (p *pending) transact(t catalog.Trigger) (at replication.Position, end outc
 	if tx.Statement, err = r.cfg.Prepare(t.Statement, e.language(t)); err != nil {
 		return at, failed, err
 	}
+	since := time.Now()
 	for attempts := 1; ; attempts++ {
 		switch {
 		case r.life.Err() != nil:
@@ -111,15 +112,18 @@ func (p *pending) transact(t catalog.Trigger) (at replication.Position, end outc
 			return at, dropped, errGone
 		}
 		at, err = r.cfg.Transact(Enter(r.life), tx)
+		if err != nil && unavailable(err) {
+			since = time.Now()
+		}
 		end, pause := next(attempt{
-			err: err, number: attempts, age: time.Since(p.since), committed: at.Index != 0, batches: tx.Statement.Batches(),
+			err: err, number: attempts, age: time.Since(since), committed: at.Index != 0, batches: tx.Statement.Batches(),
 		})
 		switch {
 		case end == failed && r.life.Err() != nil:
 			return at, dropped, errStopping
 		case end != again:
 			return at, end, err
-		case attempts >= attemptsMin, readOnly(err):
+		case attempts >= attemptsAwaited, readOnly(err):
 			p.stalled()
 		}
 		select {

@@ -55,12 +55,22 @@ func (r *Runner) leave(b *backlog, e *Event) {
 	r.running.Done()
 }
 
-// Close gives the backlogs some time to empty, and drops what is left.
+// Close waits for the backlogs to empty. It drops what is left once no run has ended for drainTimeout.
 func (r *Runner) Close() {
 	r.mu.Lock()
 	r.closed = true
 	r.mu.Unlock()
 	defer r.stop()
-	defer time.AfterFunc(drainTimeout, r.stop).Stop()
+	go func() {
+		defer r.stop()
+		for seen := int64(-1); seen != r.ended.Load(); {
+			seen = r.ended.Load()
+			select {
+			case <-time.After(drainTimeout):
+			case <-r.life.Done():
+				return
+			}
+		}
+	}()
 	r.running.Wait()
 }

@@ -4,17 +4,19 @@ import (
 	"errors"
 	"time"
 
+	"graticule/internal/room"
 	"graticule/node/internal/failure"
 	"graticule/status"
 )
 
-// A transaction that certainly had no effect, as during an election, a move or READ ONLY, is tried again after 0.1 s,
-// 0.2 s, and so on: at least attemptsMin times, and until its event is retryFor old.
+// A transaction that certainly had no effect is tried again after 0.1 s, 0.2 s, and so on. While its database takes no
+// writes there is no limit. A transient error of its own may never pass, as when it needs more memory than there is, and
+// is a failure after retryFor.
 const (
-	attemptsMin = 8
-	retryFor    = 10 * time.Minute
-	firstPause  = 100 * time.Millisecond
-	pauseMax    = 5 * time.Second
+	attemptsAwaited = 8 // by the client
+	retryFor        = 10 * time.Minute
+	firstPause      = 100 * time.Millisecond
+	pauseMax        = 5 * time.Second
 )
 
 // ErrNotStarted marks the failure of a trigger's transaction that never began.
@@ -34,7 +36,7 @@ const (
 type attempt struct {
 	err       error
 	number    int           // from 1
-	age       time.Duration // of the event
+	age       time.Duration // since the database was last unavailable, or since the first attempt
 	committed bool
 	batches   bool // the statement commits transactions of its own
 }
@@ -44,14 +46,20 @@ func next(a attempt) (outcome, time.Duration) {
 	if a.err == nil {
 		return succeeded, 0
 	}
-	e := failure.Of(a.err)
-	switch passes := e.Transient() || e.Code == status.NotALeader || readOnly(a.err); {
-	case a.committed, !passes, a.batches && !errors.Is(a.err, ErrNotStarted):
+	passes := unavailable(a.err) || failure.Of(a.err).Transient() && a.age < retryFor
+	if a.committed || !passes || a.batches && !errors.Is(a.err, ErrNotStarted) {
 		return failed, 0
-	case a.number >= attemptsMin && a.age >= retryFor:
-		return dropped, 0
 	}
-	return again, min(firstPause<<min(a.number-1, attemptsMin), pauseMax)
+	return again, min(firstPause<<min(a.number-1, attemptsAwaited), pauseMax)
+}
+
+// unavailable reports whether an error says that the database takes no such write now, whatever the trigger does.
+func unavailable(err error) bool {
+	switch failure.Of(err).Code {
+	case status.NotALeader, status.LeaderSwitch, status.DatabaseUnavailable, status.BookmarkTimeout:
+		return true
+	}
+	return readOnly(err) || errors.Is(err, room.ErrFull)
 }
 
 // readOnly reports whether a run was refused by the access mode, which lasts until an operator changes it.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -39,6 +40,8 @@ type Runner struct {
 	cfg  Config
 	life context.Context // of the later phases, which outlast a replica that moves away
 	stop context.CancelFunc
+
+	ended atomic.Int64 // runs of later phases
 
 	mu       sync.Mutex
 	backlogs map[string]*backlog // by database id; none is empty

@@ -25,7 +25,7 @@ import (
 )
 
 func TestRetryPolicy(t *testing.T) {
-	gone := failure.ErrNoLeader
+	gone, memory := failure.ErrNoLeader, status.New(status.MemoryPoolOutOfMemory, "51N72", "no memory")
 	for name, c := range map[string]struct {
 		attempt
 		want outcome
@@ -35,7 +35,9 @@ func TestRetryPolicy(t *testing.T) {
 		"unknown outcome":     {attempt{err: commit.ErrOutcomeUnknown, number: 1}, failed},
 		"election":            {attempt{err: gone, number: 100, age: time.Minute}, again},
 		"after a long wait":   {attempt{err: gone, number: 1, age: time.Hour}, again},
-		"time is over":        {attempt{err: gone, number: attemptsMin, age: retryFor}, dropped},
+		"long outage":         {attempt{err: gone, number: 1000, age: 2 * retryFor}, again},
+		"no memory now":       {attempt{err: memory, number: 100, age: time.Minute}, again},
+		"never enough memory": {attempt{err: memory, number: 100, age: retryFor}, failed},
 		"committed":           {attempt{err: gone, number: 1, committed: true}, failed},
 		"batches":             {attempt{err: gone, number: 1, batches: true}, failed},
 		"batches not started": {attempt{err: errors.Join(gone, ErrNotStarted), number: 1, batches: true}, again},
@@ -75,6 +77,22 @@ func value(t *testing.T, c prometheus.Collector) float64 {
 	}
 	m := families[0].GetMetric()[0]
 	return m.GetCounter().GetValue() + m.GetGauge().GetValue()
+}
+
+func TestAStoppingServerFinishesABacklogThatMoves(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, event := twoDatabases(afterAsync, func(ctx context.Context, _ Transaction) error {
+			time.Sleep(drainTimeout / 2)
+			return ctx.Err()
+		})
+		for range 100 {
+			r.Committed(t.Context(), event("a"), replication.Position{Index: 1}, "")
+		}
+		r.Close()
+		if done := value(t, r.cfg.Runs.WithLabelValues("a", afterAsync, "succeeded")); done != 100 {
+			t.Errorf("%v of 100 have run", done)
+		}
+	})
 }
 
 func TestDatabasesDoNotWaitForEachOther(t *testing.T) {
