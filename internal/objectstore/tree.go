@@ -16,6 +16,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/minio/minio-go/v7"
 
@@ -47,6 +48,8 @@ type Tree interface {
 type File struct {
 	Name string
 	Size int64
+	// Modified is when it was stored, by the clock of the storage; zero if that does not tell.
+	Modified time.Time
 }
 
 // CleanURI checks a file://, s3:// or gs:// URI and returns one spelling for all that name the same Tree.
@@ -145,7 +148,7 @@ func (b *bucket) WalkTo(ctx context.Context, dir, after, last string) (files []F
 			}
 			if name := strings.TrimPrefix(object.Key, b.prefix); name > after {
 				sorted = sorted && (len(files) == 0 || files[len(files)-1].Name < name)
-				files = append(files, File{name, object.Size})
+				files = append(files, File{name, object.Size, object.LastModified})
 				if sorted && last != "" && name >= last && len(files) >= sortedProof {
 					break
 				}
@@ -229,7 +232,7 @@ func (t localTree) WalkTo(ctx context.Context, dir, after, last string) (files [
 			return fs.SkipDir
 		case !e.IsDir() && name > after:
 			if info, err = e.Info(); err == nil {
-				if files = append(files, File{name, info.Size()}); last != "" && name >= last {
+				if files = append(files, File{name, info.Size(), info.ModTime()}); last != "" && name >= last {
 					return fs.SkipAll
 				}
 			}

@@ -2,6 +2,7 @@ package objectstore
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"slices"
@@ -34,11 +35,16 @@ func TestTreesBehaveAlike(t *testing.T) {
 		if _, err := tree.Get(t.Context(), "log/3/a"); !errors.Is(err, fs.ErrNotExist) {
 			t.Errorf("%s: a deleted file gave %v", location, err)
 		}
-		if files, err := tree.WalkTo(t.Context(), "log", "", "log/2"); !slices.Equal(files, []File{{"log/1/a", 2}, {"log/2/a", 2}}) {
+		if files, err := tree.WalkTo(t.Context(), "log", "", "log/2"); !holds(files, "log/1/a 2", "log/2/a 2") {
 			t.Errorf("%s begins with %v (%v)", location, files, err)
 		}
-		if files, err := tree.Walk(t.Context(), "log", "log/2/a"); !slices.Equal(files, []File{{"log/2/b", 2}, {"log/4/a", 3}}) {
+		if files, err := tree.Walk(t.Context(), "log", "log/2/a"); !holds(files, "log/2/b 2", "log/4/a 3") {
 			t.Errorf("%s holds %v (%v)", location, files, err)
 		}
 	}
+}
+
+// holds compares a listing with names and sizes.
+func holds(files []File, want ...string) bool {
+	return slices.EqualFunc(files, want, func(f File, text string) bool { return fmt.Sprint(f.Name, " ", f.Size) == text })
 }

@@ -59,6 +59,8 @@ func parseGap(f objectstore.File) (s Span, ok bool) {
 type Segment struct {
 	Span
 	Size int64
+
+	stored time.Time // by the clock of the storage; zero unless a listing has told it
 }
 
 // Names of segments sort by their last index, so one listing gives all that reach past an index. The folders bound what
@@ -74,7 +76,7 @@ func (s Span) segmentName() string {
 func parseSegment(f objectstore.File) (s Segment, ok bool) {
 	var folder uint64
 	_, err := fmt.Sscanf(f.Name, logDir+"/%d/%d/%d-from-%d.log", &folder, &folder, &s.Last, &s.First)
-	s.Size = f.Size
+	s.Size, s.stored = f.Size, f.Modified
 	return s, err == nil && 0 < s.First && s.First <= s.Last && s.segmentName() == f.Name
 }
 

@@ -63,7 +63,8 @@ type Result struct {
 	AtEnd   bool     `json:"atEnd"`
 	Skipped []string `json:"skipped,omitempty"` // why newer bases were not used
 
-	// From format level 4 on, and only with AtEnd: why the source may have had commits that belong to the restore.
+	// Doubt says why commits that belong to the restore may be missing: with AtEnd the source has gone quiet or left the
+	// archive, and without it the time of the next commit is disputed.
 	Doubt string `json:"doubt,omitzero"`
 	// Recipients are the public keys of the server that has decrypted the seed; none if that was not encrypted.
 	Recipients []string `json:"recipients,omitempty"`
@@ -240,7 +241,7 @@ func (r *restoration) replayOn(ctx context.Context, store *graphstore.Store, ver
 		if err != nil {
 			return false, err
 		}
-		entries, err := r.cut(batch.Entries)
+		entries, err := r.cut(batch)
 		if err != nil {
 			return false, fmt.Errorf("archive %s: %w", r.archive, err)
 		}
@@ -276,7 +277,8 @@ func (b Batch) Needs(level replication.FormatLevel) error {
 }
 
 // cut returns the entries before the point to stop at, and notes the time of their last commit.
-func (r *restoration) cut(entries []replication.Entry) ([]replication.Entry, error) {
+func (r *restoration) cut(batch Batch) ([]replication.Entry, error) {
+	entries := batch.Entries
 	for i, e := range entries {
 		nanos, commit := commitTime(e)
 		at := time.Unix(0, nanos).UTC()
@@ -284,6 +286,7 @@ func (r *restoration) cut(entries []replication.Entry) ([]replication.Entry, err
 			return entries[:i], nil
 		}
 		if commit && !r.Until.Time.IsZero() && !at.Before(r.Until.Time) {
+			r.result.Doubt = batch.disputes(r.Until, e.Index, at)
 			return entries[:i], r.contents.Status.CheckStop(r.Until, e.Index, at, r.Now)
 		}
 		if commit && at.After(r.result.Time) {

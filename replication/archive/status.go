@@ -77,6 +77,17 @@ func (s Status) CheckStop(until Until, txn uint64, stamp, now time.Time) error {
 		until, ErrWrongClock, txn, FormatTime(stamp))
 }
 
+// disputes returns why a restore to a time may be short if it stops before a commit of the segment, or "". The storage's
+// clock is the only witness against a single server that is still wrong. It may be wrong itself, so this is no refusal.
+func (s Segment) disputes(until Until, txn uint64, stamp time.Time) string {
+	if s.stored.Unix() <= 0 || until.Time.Equal(stamp) || stamp.Sub(s.stored) <= ClockTolerance {
+		return ""
+	}
+	return fmt.Sprintf("transaction %d is stamped %s but was stored at %s, so %v or that of the storage is behind; "+
+		"give a transaction id, which `graticule backup inspect --around %[1]d` lists",
+		txn, FormatTime(stamp), FormatTime(s.stored), ErrWrongClock)
+}
+
 // Overdue reports whether a source that was last heard of so long ago has missed more than one sign of life.
 func (s Status) Overdue(silence time.Duration) bool {
 	return s.Interval > 0 && silence > 2*s.Interval+ClockTolerance

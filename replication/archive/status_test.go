@@ -45,6 +45,28 @@ func TestTimesOfAClockThatWasAheadAreRefused(t *testing.T) {
 	f.restores(between(37), 36)
 }
 
+func TestRestoreSaysThatTheStorageDisputesItsTime(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, backup.Recipients{})
+	if err := os.Chtimes(f.locate(Span{31, 40}.segmentName()), timeOf(27), timeOf(27)); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		until    Until
+		txn      uint64
+		doubtful bool
+	}{
+		{Until{Time: timeOf(32).Add(-1)}, 31, false}, // within the tolerance
+		{Until{Time: timeOf(33).Add(-1)}, 32, true},
+		{Until{Time: timeOf(35)}, 34, false}, // a time that inspect lists
+		{Until{Txn: 35}, 34, false},
+	} {
+		if r := f.restores(c.until, c.txn); strings.Contains(r.Doubt, "was stored at") != c.doubtful {
+			t.Errorf("until %s: %s", c.until, r)
+		}
+	}
+}
+
 func TestRestoreSaysThatItsSourceWasQuiet(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, backup.Recipients{})

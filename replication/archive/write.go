@@ -43,7 +43,7 @@ func (a *Archive) PutSegment(
 	if err != nil {
 		return tail, Segment{}, err
 	}
-	return h, Segment{h.span(), int64(len(file))}, nil
+	return h, Segment{Span: h.span(), Size: int64(len(file))}, nil
 }
 
 // PutHead records that a segment was stored, so that its loss is noticed even if it is the last.

@@ -31,6 +31,8 @@ func (d discard) loss() string {
 	switch r := d.restored; {
 	case r == nil && d.archives && d.committed > d.archived:
 		return fmt.Sprintf("its archive lacks transactions %d to %d", d.archived+1, d.committed)
+	case r != nil && !r.AtEnd && r.Doubt != "":
+		return "the restore may end before its time: " + r.Doubt
 	case r == nil, d.committed <= r.Txn, !r.AtEnd, d.until.Txn != 0:
 	case d.until.Time.IsZero():
 		return fmt.Sprintf("the restore ends with transaction %d, and the database has reached %d", r.Txn, d.committed)

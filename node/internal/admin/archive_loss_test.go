@@ -21,6 +21,7 @@ func TestKnownLoss(t *testing.T) {
 		"the archive is behind":         {discard{committed: 9, archives: true, archived: 4}, "lacks transactions 5 to 9"},
 		"no replica answers":            {discard{archives: true, archived: 4}, ""},
 		"the restore meets its time":    {discard{committed: 99, restored: &archive.Result{Txn: 8}, until: noon}, ""},
+		"its time is disputed":          {discard{committed: 99, restored: &archive.Result{Doubt: "x"}, until: noon}, "may end before"},
 		"the restore meets its id":      {discard{committed: 99, restored: atEnd, until: archive.Until{Txn: 9}}, ""},
 		"the archive ends before it":    {discard{committed: 99, restored: atEnd, until: noon}, "lacks transactions 9 to 99"},
 		"later commits are after it":    {discard{committed: 99, restored: atEnd, until: noon, complete: true}, ""},
