@@ -86,9 +86,8 @@ func (db *database) endReplacement() {
 	time.Sleep(3 * time.Second) // servers may take this long to learn of a replacement
 	w.disturb()
 	w.settle()
-	if db.archive != "" { // the status has an error only once the uploader has tried
-		_, _ = db.site.system("CALL dbms.archive.flush($name, 10)", map[string]any{"name": db.name})
-	}
+	// The status has an error only once the uploader has tried. A database that is not archived refuses at once.
+	_, _ = db.site.system("CALL dbms.archive.flush($name, 10)", map[string]any{"name": db.name})
 	db.archive, db.leftArchive = "", true
 	for _, row := range db.site.require("CALL dbms.archive.status()", nil).rows {
 		problem, _ := row["error"].(string)
