@@ -59,6 +59,9 @@ func (l Limits) withDefaults() Limits {
 	return l
 }
 
+// connectionWindow is how many bytes all streams of a connection may receive ahead of their readers.
+func (l Limits) connectionWindow() int { return 2 * l.StreamWindow }
+
 func def[T int | time.Duration](v *T, d T) {
 	if *v == 0 {
 		*v = d

@@ -107,7 +107,7 @@ func (e *Endpoint) quicConfig() *quic.Config {
 		MaxIncomingUniStreams:      1, // the preface
 		RequireStreamCreditRelease: true,
 		MaxStreamReceiveWindow:     uint64(l.StreamWindow),
-		MaxConnectionReceiveWindow: 2 * uint64(l.StreamWindow),
+		MaxConnectionReceiveWindow: uint64(l.connectionWindow()),
 		EnableDatagrams:            true,
 		// A way may begin to carry smaller packets only, when a tunnel takes over. The
 		// library would not notice: small ones get through and keep the connection alive,

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/quic-go/quic-go"
 )
@@ -15,6 +16,8 @@ type link struct {
 	process   process
 	dedicated bool // carries one stream alone
 	accepted  bool // made by the peer
+
+	chunks atomic.Int64 // that its streams have sent and the peer has not read
 }
 
 func (l *link) alive() bool { return l.conn.Context().Err() == nil }

@@ -94,7 +94,7 @@ func (s *stripes) Write(b []byte) (written int, err error) {
 	for piece := range slices.Chunk(b, chunkMax) {
 		stats := s.link.conn.ConnectionStats()
 		recent := s.rate.add(len(piece), stats.SmoothedRTT, time.Now())
-		if leavesConnection(len(piece), s.writeSize, recent, !s.link.dedicated, stats) && s.e.bulkTo(s.link).open() {
+		if leavesConnection(len(piece), s.writeSize, recent, !s.link.dedicated, stats) && s.hasRoom() && s.e.bulkTo(s.link).open() {
 			err = s.writeChunk(piece)
 		} else {
 			_, err = s.stream.Write(appendSegment(make([]byte, 0, segmentHeader+len(piece)), piece))
@@ -105,6 +105,12 @@ func (s *stripes) Write(b []byte) (written int, err error) {
 		written += len(piece)
 	}
 	return written, nil
+}
+
+// hasRoom reports whether the unread chunks of all streams of the connection are below its receive window. Chunks escape
+// its flow control, and both ends hold them in memory. Without room a write stays on the stream, which does not.
+func (s *stripes) hasRoom() bool {
+	return s.link.chunks.Load() < int64(s.e.cfg.Limits.connectionWindow()/chunkMax)
 }
 
 func appendSegment(b, data []byte) []byte {
@@ -132,8 +138,10 @@ func (s *stripes) writeChunk(data []byte) error {
 	s.sent++
 	taken := make(chan struct{})
 	s.unread.Add(1)
+	s.link.chunks.Add(1)
 	if !s.e.spawn(func() {
 		defer s.unread.Done()
+		defer s.link.chunks.Add(-1)
 		s.e.deliverChunk(s.link, chunk, sync.OnceFunc(func() { close(taken) }))
 		s.credit <- struct{}{}
 	}) {

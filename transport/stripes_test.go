@@ -10,6 +10,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -178,6 +179,40 @@ func TestASlowReaderHoldsUpOnlyItsWriter(t *testing.T) {
 		if _, err := c.Write(noise(4 << 20)); !errors.Is(err, ErrReset) {
 			t.Errorf("a write after the reader's reset gives %v", err)
 		}
+	})
+}
+
+func TestUnreadChunksStayWithinTheConnectionsWindow(t *testing.T) {
+	const streams, window = 24, 1 << 20
+	onWAN(t, 20*time.Millisecond, func(t *testing.T, w *wan) {
+		small := func(c *Config) { c.Limits.StreamWindow = window }
+		a, b := w.start(t, "a", addrA, small), w.start(t, "b", addrB, small)
+		transfer(t, a.Dial, b, 1<<20) // opens the bulk connections
+		data, read, before := noise(window/2), make(chan struct{}), b.Links()["a"].Received
+		var all sync.WaitGroup
+		all.Add(streams)
+		b.Handle(Raft, func(_ context.Context, _ []byte, c Conn) {
+			defer all.Done()
+			defer c.Close()
+			<-read
+			if got, err := io.ReadAll(c); err != nil || !bytes.Equal(got, data) {
+				t.Errorf("%d of %d bytes arrived, error %v", len(got), len(data), err)
+			}
+		})
+		for range streams {
+			c, err := a.Dial(t.Context(), addrB, "b", Raft, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			go func() { _, _ = c.Write(data); _ = c.Close() }() // the reader checks
+		}
+		time.Sleep(time.Minute)
+		// The window once as chunks and once on the streams, and the headers of the packets.
+		if held := b.Links()["a"].Received - before; held > 5*window {
+			t.Errorf("%d bytes wait for their readers", held)
+		}
+		close(read)
+		all.Wait()
 	})
 }
 
