@@ -1,7 +1,6 @@
 package node
 
 import (
-	"context"
 	"errors"
 	"io"
 	"os"
@@ -12,11 +11,9 @@ import (
 // diskProbeSize is a whole block, which is written without being read.
 const diskProbeSize = 4096
 
-// probeDisk watches for a disk that hangs until ctx ends.
-func (n *Node) probeDisk(ctx context.Context) {
-	stop := n.http.Disk.Start(readiness.DiskConfig{Write: n.writeDiskProbe, Log: n.local.Log, Fatal: n.local.Fatal})
-	defer stop()
-	<-ctx.Done()
+// startDiskProbe watches for a disk that hangs.
+func (n *Node) startDiskProbe() (func(), error) {
+	return n.http.Disk.Start(readiness.DiskConfig{Write: n.writeDiskProbe, Log: n.local.Log, Fatal: n.local.Fatal}), nil
 }
 
 // writeDiskProbe overwrites its file in place, which needs no free space.

@@ -41,8 +41,6 @@ func (n *Node) openGenerations() (func(), error) {
 
 func (n *Node) startGenerations(group *errgroup.Group, work context.Context) (func(), error) {
 	group.Go(func() error { n.local.Generations.Run(work); return nil })
-	group.Go(func() error { n.probeDisk(work); return nil }) // like the generations, before any group can lead
-	group.Go(func() error { n.local.Metrics.Links.Run(work); return nil })
 	return nil, nil
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/sync/errgroup"
 
 	"graticule/node/internal/observe"
 	"graticule/node/internal/peer"
@@ -36,6 +37,11 @@ func (n *Node) prepareLinks() {
 			return n.local.FormatLevel() >= replication.Level4 && n.peers.Call(ctx, witness, req, &reaches) == nil && reaches
 		},
 	}
+}
+
+func (n *Node) startLinkMonitor(group *errgroup.Group, work context.Context) (func(), error) {
+	group.Go(func() error { n.local.Metrics.Links.Run(work); return nil })
+	return nil, nil
 }
 
 func (n *Node) opReaches(ctx context.Context, req peer.Request) (any, error) {

@@ -142,6 +142,7 @@ func (n *Node) Run(ctx context.Context) error {
 		{"watch the disk", func() (func(), error) { return n.replicas.WatchDisk(group, work) }}, // it gives room for all that follows
 		{"look for the Bolt port", n.tryBolt},
 		{"take the data folder", n.takeData},                                                     // the server's id lives there
+		{"probe the disk", n.startDiskProbe},                                                     // until all stores are closed
 		{"set up tracing", n.openTraces},                                                         // its spans carry the server's id
 		{"fetch signing keys", func() (func(), error) { return n.startKeyRefresh(group, work) }}, // in the background
 		{"listen for HTTP", func() (func(), error) { return n.openHTTP(group) }},                 // so that /ready answers from the start
@@ -157,6 +158,7 @@ func (n *Node) Run(ctx context.Context) error {
 		{"join the gossip", func() (func(), error) { return n.openGossip(group, work) }},                // finds the others
 		{"answer the other servers", n.answerServers},                                                   // who know of this one by the gossip, and ask for all of the above
 		{"exchange generations", func() (func(), error) { return n.startGenerations(group, work) }},     // before any group votes
+		{"monitor the links", func() (func(), error) { return n.startLinkMonitor(group, work) }},        // also while it waits for the others
 		{"compare the clocks", func() (func(), error) { return n.startClock(group, work) }},             // before any entry is stamped
 		{"start the controller", func() (func(), error) { return n.startController(group, work) }},      // it bootstraps the catalog
 		{stepSystem, func() (func(), error) { return n.system.Open(gctx, group, work) }},                // needs the others
