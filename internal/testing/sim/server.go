@@ -27,6 +27,7 @@ type server struct {
 	driver  neo4j.DriverWithContext // bolt://
 	process atomic.Pointer[process] // nil while it is down
 	mayExit atomic.Int32            // above 0 while a step expects that
+	exit    atomic.Pointer[error]   // why it last ended by itself
 
 	// Guarded by world.power.
 	dir     string
@@ -171,6 +172,7 @@ func (m *server) exited(p *process, cause error) {
 	if m.mayExit.Load() == 0 {
 		m.w.fail("exit", "%s ended by itself: %v", m.name, cause)
 	}
+	m.exit.Store(&cause)
 	m.w.note("%s ended by itself: %v", m.name, cause)
 	m.w.running.Go(func() {
 		m.w.withPower(func() {
