@@ -2,6 +2,7 @@
 
 import shutil
 import signal
+import time
 
 from lab import Lab, Machine, wait_for
 
@@ -53,12 +54,59 @@ def case_swapped_addresses(lab: Lab) -> None:
     one, two, _ = lab.add()
     lab.start()
     lab.converge()
+    swap(one, two)
+    lab.converge()
+    all_reached(lab)
+
+
+def swap(one: Machine, two: Machine) -> None:
     one.kill()
     two.kill()
-    one.home, two.home, one.settings, two.settings = two.home, one.home, two.settings, one.settings
+    one.home, two.home, one.binary, two.binary = two.home, one.home, two.binary, one.binary
+    for key in ("server.name", "server.region"):
+        one.settings[key], two.settings[key] = two.settings[key], one.settings[key]
     one.start()
     two.start()
+
+
+def case_swaps_beside_an_old_or_absent_server(lab: Lab) -> None:
+    one, two, three = lab.add()
+    three.binary = lab.released
+    lab.start()
+    for _ in range(2):
+        lab.converge()
+        swap(one, two)
     lab.converge()
+    three.kill()
+    swap(one, two)
+    lab.converge(machines=[one, two])
+    three.readdress(50)
+    lab.publish()
+    three.start()
+    lab.converge()
+
+
+def case_moves_during_a_store_copy(lab: Lab) -> None:
+    machines = lab.add()
+    lab.far_apart()
+    lab.settings["db.cluster.raft.log.retained_size"] = "1m"
+    lab.start().query("CREATE DATABASE big TOPOLOGY 1 PRIMARY WAIT", "system")
+    source = lab.leader("big")
+    others = [m for m in machines if m is not source]
+    written = [lab.write(source, "big", 1_000_000) for _ in range(30)]
+    lab.rules("meta l4proto udp limit rate over 3 mbytes/second drop")
+    source.query("ALTER DATABASE big SET TOPOLOGY 2 PRIMARIES 1 SECONDARY", "system")
+    time.sleep(3)
+    swap(*others)
+    time.sleep(5)
+    source.kill()
+    source.readdress(60)
+    lab.publish()
+    source.start()
+    lab.rules()
+    lab.converge(40, "big")
+    for m in machines:
+        assert m.query("MATCH (w:Write) WHERE w.id IN $ids RETURN count(*)", "big", ids=written) == [[len(written)]]
     all_reached(lab)
 
 
@@ -125,6 +173,7 @@ def case_an_empty_folder_is_replaced_at_once(lab: Lab) -> None:
     lab.converge()
     assert ["empty-folder"] in one.query("CALL dbms.cluster.events() YIELD kind", "system")
     assert ["EMPTY_FOLDER"] in one.query("CALL dbms.cluster.checkConnectivity() YIELD cause", "system")
+    assert "empty" in one.diagnose()
 
 
 def case_upgrade_under_new_addresses(lab: Lab) -> None:

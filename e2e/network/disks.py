@@ -1,8 +1,10 @@
 """Volumes that hang, fail or lose power. The server's own log is on its volume too."""
 
 import random
+import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
 
 from lab import Lab, Machine, wait_for
 
@@ -37,6 +39,37 @@ def case_an_idle_hung_leader_is_replaced(lab: Lab) -> None:
     wait_for("another leader", 15, lambda: any(m.get("/db/neo4j/cluster/writable")[0] == 200 for m in others))
 
 
+def case_frozen_volumes_thaw(lab: Lab) -> None:
+    machines = lab.add(volumes=True)
+    lab.start()
+    lab.keep_writing(machines)
+    for leads, seconds in ((True, 5), (False, 5), (True, 14), (False, 14)):
+        leader = lab.leader()
+        frozen = leader if leads else next(m for m in machines if m is not leader)
+        with ExitStack() as thaw:
+            frozen.volume.freeze(thaw)
+            time.sleep(seconds)
+        if seconds > 10:
+            assert wait_for("it exits", 5, frozen.exit_code) == 3
+            frozen.start()
+        lab.ready()
+        lab.converge()
+
+
+def case_a_full_disk_is_not_taken_for_a_hung_one(lab: Lab) -> None:
+    machines = lab.add(volumes=True)
+    leader = lab.start()
+    lab.keep_writing(machines)
+    others, filler = [m for m in machines if m is not leader], leader.home / "filler"
+    subprocess.run(["fallocate", "-l", "1G", filler], check=False, stderr=subprocess.DEVNULL)  # takes what there is
+    time.sleep(12)
+    lab.converge(machines=others)
+    diagnosis = others[0].diagnose()
+    assert "full" in diagnosis, diagnosis
+    filler.unlink()
+    lab.converge(30)
+
+
 def case_io_errors_end_the_leader(lab: Lab) -> None:
     machines = lab.add(volumes=True)
     leader = lab.start()
@@ -66,6 +99,11 @@ def case_power_cuts(lab: Lab) -> None:
         time.sleep(chance.random())
         cut_power(lab, machines if n % 2 else chance.sample(machines, 1))
         lab.converge(30)
+
+
+def case_power_cuts_on_xfs(lab: Lab) -> None:
+    lab.file_system = "xfs"
+    case_power_cuts(lab)
 
 
 def case_power_cuts_of_a_single_server(lab: Lab) -> None:

@@ -1,7 +1,10 @@
 """Machines for the cases of run.py: network namespaces around a router, and file systems on loop devices."""
 
+import ctypes
 import fcntl
 import os
+import socket
+import stat
 import struct
 import subprocess
 import threading
@@ -18,6 +21,7 @@ import neo4j
 
 LOGIN = ("neo4j", "network-test")
 FS_IOC_SHUTDOWN, NO_LOG_FLUSH = 0x8004587D, 2
+SYS_PIDFD_GETFD = 438
 
 
 def sh(script: str) -> None:
@@ -38,9 +42,9 @@ def wait_for(what: str, seconds: float, condition: Callable[[], Any]) -> Any:
 
 
 class Volume:
-    def __init__(self, path: Path, cleanup: ExitStack) -> None:
+    def __init__(self, path: Path, cleanup: ExitStack, kind: str) -> None:
         self.path = path
-        sh(f"mkdir {path}; truncate -s 1G {path}.img; mkfs.ext4 -q {path}.img; mount -o loop {path}.img {path}")
+        sh(f"mkdir {path}; truncate -s 1G {path}.img; mkfs.{kind} -q {path}.img; mount -o loop {path}.img {path}")
         cleanup.callback(subprocess.run, ["umount", "--lazy", path], check=False)
 
     def fail(self) -> None:
@@ -66,7 +70,7 @@ class Machine:
         self.lab, self.n, self.name, self.binary = lab, n, f"db{n}", lab.binary
         self.home = lab.folder / self.name
         if volume:
-            self.volume = Volume(self.home, lab.cleanup)
+            self.volume = Volume(self.home, lab.cleanup, lab.file_system)
         self.home.mkdir(exist_ok=True)
         self.settings: dict[str, object] = {"server.name": self.name, "server.region": f"region{n}"}
         self.names: dict[str, str] = {}  # what resolves differently here
@@ -105,6 +109,30 @@ class Machine:
         assert self.process
         return self.process.poll()
 
+    def shrink_udp_buffers(self, size: int) -> None:
+        """Sets them on the server's socket, because the sysctl that limits them is one for all namespaces."""
+        assert self.process
+        process, shrunk = os.pidfd_open(self.process.pid), 0
+        for entry in Path(f"/proc/{self.process.pid}/fd").iterdir():
+            if (fd := ctypes.CDLL(None).syscall(SYS_PIDFD_GETFD, process, int(entry.name), 0)) < 0:
+                continue  # closed meanwhile
+            if stat.S_ISSOCK(os.fstat(fd).st_mode):
+                with socket.socket(fileno=os.dup(fd)) as s:
+                    if s.type == socket.SOCK_DGRAM and s.getsockname()[1] == 6000:
+                        s.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, size)
+                        s.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, size)
+                        shrunk += 1
+            os.close(fd)
+        os.close(process)
+        assert shrunk == 1
+
+    def diagnose(self) -> str:
+        archive = self.lab.folder / f"{time.time_ns()}.zip"
+        command = [self.binary, "diagnose", "--cpu-seconds=0", "--timeout=8s", f"--to-path={archive}"]
+        command += ["-u", LOGIN[0], "-p", LOGIN[1], f"{self.ip}:7474"]
+        done = subprocess.run(command, env={}, capture_output=True, text=True, check=True)
+        return done.stdout + done.stderr
+
     def log(self) -> str:
         return (self.home / "server.log").read_text(errors="replace")
 
@@ -135,6 +163,7 @@ class Lab:
     def __init__(self, binary: str, released: str, folder: Path, cleanup: ExitStack) -> None:
         self.binary, self.released, self.folder, self.cleanup = binary, released, folder, cleanup
         self.machines: list[Machine] = []
+        self.file_system = "ext4"
         self.acknowledged: list[int] = []
         self.settings: dict[str, object] = {
             "server.cluster.secret": "the secret of the cluster in make network-test",
@@ -150,6 +179,12 @@ class Lab:
         self.machines += added
         self.publish()
         return added
+
+    def far_apart(self) -> None:
+        """Puts a round trip of 80 ms between all machines."""
+        for m in self.machines:
+            others = [other for other in self.machines if other is not m]
+            m.settings["server.cluster.emulated_round_trips"] = ",".join(f"{other.ip}:6000=80ms" for other in others)
 
     def publish(self, address: Callable[[Machine], list[str]] = lambda m: [m.ip]) -> None:
         """Writes the names of the machines, for them and for the clients."""

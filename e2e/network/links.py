@@ -1,22 +1,25 @@
 """Links that lose, block, translate or limit packets."""
 
-import os
-import statistics
-import threading
 import time
-from collections.abc import Callable
-from concurrent.futures import ThreadPoolExecutor
 
 from addresses import pause
 from lab import Lab, Machine, sh, wait_for
 
 
 def named(at: Machine, peer: Machine, cause: str) -> None:
-    """Waits until the procedure, the log and the metrics of one server name a cause for another."""
+    """Waits until the procedure, the log, the metrics and diagnose at one server name a cause for another."""
     check = f"CALL dbms.cluster.checkConnectivity(null, '{peer.name}') YIELD cause"
     wait_for(f"checkConnectivity() says {cause}", 30, lambda: at.query(check, "system") == [[cause]])
     wait_for(f"the log says {cause}", 60, lambda: f"name={peer.name} cause={cause}" in at.log())
     assert at.metric("link_problem", f'peer="{peer.name}"', cause) == 1
+    words = {
+        "UDP_BLOCKED": "is-blocked",
+        "MTU_TOO_SMALL": "MTU",
+        "LOOPBACK_ADDRESS": "loopback",
+        "STALE_ADDRESS": "stale",
+    }
+    diagnosis = at.diagnose()
+    assert words[cause] in diagnosis, diagnosis
 
 
 def case_blocked_udp_is_named(lab: Lab) -> None:
@@ -30,6 +33,28 @@ def case_blocked_udp_is_named(lab: Lab) -> None:
     lab.converge()
     lab.rules("iifname { to1, to2 } oifname { to1, to2 } meta l4proto udp drop")
     named(one, two, "UDP_BLOCKED")
+
+
+def case_udp_blocked_one_way_is_named(lab: Lab) -> None:
+    one, two, _ = lab.add()
+    lab.start()
+    lab.converge()
+    lab.rules("iifname to1 oifname to2 meta l4proto udp drop")
+    named(one, two, "UDP_BLOCKED")
+    named(two, one, "UDP_BLOCKED")
+    lab.rules()
+    lab.converge(20)
+
+
+def case_small_udp_buffers(lab: Lab) -> None:
+    machines = lab.add()
+    lab.far_apart()
+    leader = lab.start()
+    for m in machines:
+        m.shrink_udp_buffers(208 << 10)
+    for _ in range(3):
+        lab.write(leader, size=10_000_000)
+    lab.converge()
 
 
 def case_a_small_mtu_is_named(lab: Lab) -> None:
@@ -126,54 +151,3 @@ def case_few_packets_and_a_one_way_cut_cause_no_election(lab: Lab) -> None:
     assert leader.metric("raft_term", '"neo4j"') == term
     lab.rules()
     lab.converge(20)
-
-
-def small_commits(at: Machine, until: Callable[[], bool]) -> list[float]:
-    took = []
-    with at.driver() as driver, driver.session(database="neo4j") as session:
-        while not until():
-            began = time.monotonic()
-            session.run("CREATE (:Small)").consume()
-            took.append(time.monotonic() - began)
-    return took
-
-
-def p99(took: list[float]) -> str:
-    return f"{1000 * statistics.quantiles(took, n=100, method='inclusive')[98]:.0f} ms of {len(took)}"
-
-
-def case_store_copies_under_loss(lab: Lab) -> None:
-    """Prints the rates. Their targets are not asserted, since they depend on the machine."""
-    machines = lab.add()
-    for m in machines:
-        m.settings["server.cluster.emulated_round_trips"] = ",".join(f"{o.ip}:6000=80ms" for o in machines if o is not m)
-    lab.start().query("CREATE DATABASE big TOPOLOGY 1 PRIMARY WAIT", "system")
-    source, megabytes = lab.leader("big"), int(os.environ.get("MEGABYTES", "128"))
-    for _ in range(megabytes // 2):
-        lab.write(source, "big", 2_000_000)
-
-    def copies() -> float:
-        return sum(m.metric("applied_index", '"big"') >= last for m in machines)
-
-    last = source.metric("applied_index", '"big"')
-    for per_mille in (0, 1, 10):
-        lab.rules(f"meta l4proto udp numgen random mod 1000 < {per_mille} drop" if per_mille else "")
-        idle_until = time.monotonic() + 10
-        idle = small_commits(lab.leader(), lambda: time.monotonic() > idle_until)
-        began, done = time.monotonic(), threading.Event()
-        source.query("ALTER DATABASE big SET TOPOLOGY 1 PRIMARY 1 SECONDARY", "system")
-        with ThreadPoolExecutor() as pool:
-            beside = pool.submit(small_commits, lab.leader(), done.is_set)
-            try:
-                wait_for("the copy ends", megabytes, lambda: copies() == 2)
-            finally:
-                done.set()
-        rate = megabytes / (time.monotonic() - began)
-        print(f"  {per_mille / 10} % loss: {rate:.1f} MB/s; p99 {p99(beside.result())}, idle {p99(idle)}", flush=True)
-        source.query("ALTER DATABASE big SET TOPOLOGY 1 PRIMARY 0 SECONDARIES WAIT", "system")
-        wait_for("the copy is removed", 30, lambda: copies() == 1)
-    assert source.metric("link_packets_lost_total") > 0
-    leader, began = lab.leader(), time.monotonic()
-    lab.write(next(m for m in machines if m is not leader), size=5_000_000)
-    print(f"  1 % loss: a commit of 5 MB through a follower takes {time.monotonic() - began:.1f} s", flush=True)
-    lab.converge(30)

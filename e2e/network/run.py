@@ -1,7 +1,7 @@
 """Usage: run.py BINARY RELEASED_BINARY [PART_OF_A_NAME...]
 
 Runs the cases in network, mount and process namespaces of its own, so that no packet leaves them and nothing outlives
-the run. Needs Linux, root, iproute2, nftables, mkfs.ext4 and fsfreeze.
+the run. Needs Linux, root, iproute2, nftables, mkfs.ext4, mkfs.xfs and fsfreeze.
 """
 
 import logging
@@ -17,6 +17,7 @@ from pathlib import Path
 import addresses
 import disks
 import links
+import rates
 from lab import Lab, sh
 
 
@@ -52,7 +53,7 @@ def main() -> int:
         sh("mount --bind /dev/null /etc/resolv.conf")
     cases = {
         name.removeprefix("case_"): case
-        for module in (addresses, disks, links)
+        for module in (addresses, disks, links, rates)
         for name, case in vars(module).items()
         if name.startswith("case_") and any(part in name for part in parts)
     }
