@@ -11,6 +11,7 @@ import (
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
 	"graticule/node/internal/readiness"
+	"graticule/node/internal/replica"
 )
 
 // resolveWarnInterval is how often a server repeats that its own name does not resolve.
@@ -56,14 +57,14 @@ func (n *Node) newVotes() *readiness.Votes {
 				return nil
 			}}
 		},
-		SystemMembers: func(ctx context.Context) []string {
-			members := n.system.GroupMembers()
-			for _, server := range n.system.LeaderCandidates() {
-				if len(members) == 0 { // a server that fails or is no member leaves them empty
-					_ = n.peers.Call(ctx, server, peer.Request{Op: "members", Database: local.SystemGroup}, &members)
+		SystemVoters: func(ctx context.Context) []string {
+			var leader replica.Status
+			for _, replicas := range n.replicas.Statuses(ctx) {
+				if s := replicas[local.SystemGroup]; s.Leader && s.Term > leader.Term {
+					leader = s
 				}
 			}
-			return members
+			return leader.Voters
 		},
 	}
 }

@@ -232,6 +232,7 @@ def test_lose_a_volume(db: Release) -> None:
         db.kill(["db-primary-0"])
         eventually(lambda: not may_evict("db-primary-1"), 30)
         eventually(lambda: may_evict("db-primary-1"), PATIENCE)
+        run("kubectl", "exec", "db-primary-0", "--", "graticule", "health", "--quorum", "--votes")
         db.replicated("--database=neo4j,restored")
 
 

@@ -22,6 +22,7 @@ type options struct {
 	login            httpclient.Flags
 	live, replicated bool
 	quorum, stopping bool
+	votes            bool
 	databases        []string
 	wait, timeout    time.Duration
 }
@@ -56,6 +57,8 @@ the server that the NEO4J_ variables describe, by default localhost:7474.
 	f := cmd.Flags()
 	f.BoolVar(&o.live, "live", false, "only require that the process answers, even while it starts")
 	f.BoolVar(&o.quorum, "quorum", false, "also require contact with a leader of the system database (/ready?quorum=true)")
+	f.BoolVar(&o.votes, "votes", false,
+		"also require that a server which lost its data folder has taken over its former votes (/ready?votes=true)")
 	f.StringSliceVarP(&o.databases, "database", "d", nil, "also require an open replica of this database")
 	f.BoolVar(&o.replicated, "replicated", false,
 		"also find the primaries of these servers' databases, and require that all are up, know a leader and have caught up")
@@ -68,6 +71,7 @@ the server that the NEO4J_ variables describe, by default localhost:7474.
 	cmd.MarkFlagsMutuallyExclusive("live", "database")
 	cmd.MarkFlagsMutuallyExclusive("live", "quorum")
 	cmd.MarkFlagsMutuallyExclusive("live", "stopping")
+	cmd.MarkFlagsMutuallyExclusive("live", "votes")
 	return cmd
 }
 
@@ -113,6 +117,9 @@ func (o *options) check(ctx context.Context, servers []*httpclient.Client) error
 		paths = []string{"live"}
 	} else if o.quorum {
 		paths = []string{"ready?quorum=true"}
+	}
+	if o.votes {
+		paths = append(paths, "ready?votes=true")
 	}
 	for _, name := range o.databases {
 		paths = append(paths, "db/"+url.PathEscape(name)+"/cluster/available")

@@ -13,13 +13,14 @@ import (
 func TestReadinessAndLiveness(t *testing.T) {
 	var asked atomic.Int32
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path == "/ready" && asked.Add(1) <= 2 || strings.HasPrefix(r.URL.Path, "/db/") {
+		if r.URL.Path == "/ready" && asked.Add(1) <= 2 || strings.HasPrefix(r.URL.Path, "/db/") || r.FormValue("votes") != "" {
 			http.Error(w, "not yet", http.StatusServiceUnavailable)
 		}
 	}))
 	defer server.Close()
 	for _, step := range []struct{ flags, want string }{
 		{"--live", "<nil>"}, {"", "not yet"}, {"--wait 1m", "<nil>"}, {"-d shop", "db/shop/cluster/available"},
+		{"--quorum", "<nil>"}, {"--quorum --votes", "ready?votes=true"},
 	} {
 		cmd := Command()
 		cmd.SetOut(io.Discard)

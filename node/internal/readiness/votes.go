@@ -13,8 +13,9 @@ import (
 type Votes struct {
 	// View returns what this server knows now.
 	View func() View
-	// SystemMembers asks for the members of the system database's group, and returns nil if nobody answers.
-	SystemMembers func(ctx context.Context) []string
+	// SystemVoters asks the leader of the system database for its voters, and returns nil if none answers. Its members
+	// would not do: a replaced voter stays a learner until it is dropped.
+	SystemVoters func(ctx context.Context) []string
 
 	asking atomic.Bool // bounds the requests that probes, which need no login, can cause
 	// restored stays set, so that later moves of replicas do not take the server out of its load balancer.
@@ -43,8 +44,8 @@ func (v *Votes) Restored(ctx context.Context) bool {
 		defer v.asking.Store(false)
 		ctx, cancel := context.WithTimeout(ctx, askTimeout)
 		defer cancel()
-		members := v.SystemMembers(ctx)
-		if len(members) == 0 || view.repairable(members) && containsAny(members, former) {
+		voters := v.SystemVoters(ctx)
+		if len(voters) == 0 || view.repairable(voters) && containsAny(voters, former) {
 			return false
 		}
 	}

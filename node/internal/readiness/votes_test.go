@@ -32,8 +32,8 @@ func TestVotesAfterALostFolder(t *testing.T) {
 		}
 		view := View{Self: "new", State: state, Voters: func(string) []string { return strings.Fields(c.voting) }}
 		votes := Votes{
-			View:          func() View { return view },
-			SystemMembers: func(context.Context) []string { return strings.Fields(c.system) },
+			View:         func() View { return view },
+			SystemVoters: func(context.Context) []string { return strings.Fields(c.system) },
 		}
 		if got := votes.Restored(t.Context()); got != c.want {
 			t.Errorf("%s: got %v", c.name, got)
