@@ -1,10 +1,13 @@
 """Staged faults: the first problem that diagnose prints is the cause, and its remedy ends it. `make troubles-test`."""
 
+import base64
 import contextlib
+import json
 import os
 import re
 import shutil
 import subprocess
+import urllib.request
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -77,6 +80,18 @@ class Cluster:
             return problem
 
         return str(eventually(first, 90))
+
+    def console_names(self, kind: str) -> None:
+        login = base64.b64encode(f"neo4j:{PASSWORD}".encode()).decode()
+        request = urllib.request.Request(f"http://{self.db1.http}/console/api/problems", headers={"Authorization": f"Basic {login}"})
+
+        def first() -> bool:
+            with urllib.request.urlopen(request, timeout=30) as response:
+                problems = json.load(response)["items"]
+            assert problems[0]["kind"] == kind, problems
+            return True
+
+        eventually(first, 30)
 
     def recovers(self) -> None:
         """What remains may only be the errors that were logged meanwhile."""
@@ -201,6 +216,7 @@ def test_wrong_clock(cluster: Cluster) -> None:
     cluster.start()
     cluster.db3.start({"server.cluster.emulated_clock_offset": "1h"})
     cluster.names("clock-is-wrong", "server db3 is .* ahead")
+    cluster.console_names("clock-is-wrong")
     cluster.db3.start()
     cluster.recovers()
 
@@ -242,6 +258,7 @@ def test_lost_volume(cluster: Cluster) -> None:
     with connect(cluster.db1.bolt) as driver:
         for statement in re.findall(r"ENABLE SERVER '.*?'", problem):
             rows(driver, statement)
+    run(BINARY, "health", "--votes", "--wait=1m", cluster.db3.http)  # while the old id is still listed
     [command] = re.findall(r"`graticule (decommission \S+)`", problem)
     run(BINARY, *command.split(), *LOGIN, "--address", cluster.db1.http, "--wait=2m")
     cluster.recovers()
@@ -263,4 +280,57 @@ def test_expired_certificate(cluster: Cluster) -> None:
     })
     cluster.names("certificate-has-expired", "bolt certificate of server db3")
     issue(90 * 86400)
+    cluster.recovers()
+
+
+def test_packet_loss(cluster: Cluster) -> None:
+    cluster.start()
+    rules = "".join(f"ip {end} {cluster.db3.host} meta l4proto udp numgen inc mod 20 0 drop; " for end in ("saddr", "daddr"))
+    run("nft", f"table ip fault {{ chain input {{ type filter hook input priority 0; {rules} }}; }}")
+    cluster.names("link-loses-packets", "db3")
+    cluster.console_names("link-loses-packets")
+    run("nft", "flush", "ruleset")
+    cluster.recovers()
+
+
+def test_quiet_source_of_a_standby(cluster: Cluster) -> None:
+    cluster.start()
+    uri = f"file://{cluster.directory}/archive"
+    with connect(f"neo4j://{cluster.db1.host}") as driver:
+        rows(driver, "CREATE DATABASE source OPTIONS {archiveURI: $uri} WAIT", uri=uri)
+        rows(driver, "CALL dbms.archive.flush('source')")
+        rows(driver, "CREATE REPLICA DATABASE standby OPTIONS {replicaConfig: {pullURI: $uri}} WAIT", uri=uri)
+        rows(driver, "STOP DATABASE source WAIT")
+        cluster.names("standby-is-behind", "standby standby")
+        cluster.console_names("standby-is-behind")
+        rows(driver, "START DATABASE source WAIT")
+    cluster.recovers()
+
+
+def test_restored_primary_and_diverged_secondary(cluster: Cluster) -> None:
+    cluster.start()
+    with connect(f"neo4j://{cluster.db1.host}") as driver:
+        rows(driver, "CREATE DATABASE orders TOPOLOGY 1 PRIMARY 1 SECONDARY WAIT")
+        write_and_read(driver, "orders")
+        placed = rows(driver, "SHOW DATABASE orders YIELD address, role RETURN address ORDER BY role")
+    primary, secondary = (next(s for s in cluster.servers if s.bolt.endswith(address)) for [address] in placed)
+    older = cluster.directory / "older"
+    primary.kill()
+    run("cp", "-a", primary.data, older)
+    primary.start()
+    cluster.recovers()
+    with connect(secondary.bolt) as driver:
+        for _ in range(20):
+            write_and_read(driver, "orders")
+    primary.kill()
+    shutil.rmtree(primary.data)
+    older.rename(primary.data)
+    primary.start()
+    cluster.names("only-primary-was-restored", "database orders")
+    with connect(secondary.bolt) as driver:
+        unquarantine = "CALL dbms.unquarantineDatabase($server, 'orders', $operation)"
+        rows(driver, unquarantine, server=primary.settings["server.name"], operation="acceptDataLoss")
+        cluster.names("replica-has-diverged", f"database orders on server {secondary.settings['server.name']}")
+        cluster.console_names("replica-has-diverged")
+        rows(driver, unquarantine, server=secondary.settings["server.name"], operation="replaceStateReplaceStore")
     cluster.recovers()

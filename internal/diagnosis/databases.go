@@ -28,15 +28,12 @@ func (f *findings) databases() {
 		if row.Text("requestedStatus") != "online" {
 			continue
 		}
-		if !led[name] && row.Text("access") != "read-only" {
+		if !led[name] && (row.Text("access") != "read-only" || row.Text("currentStatus") == "leaderless") {
 			remedy := "Restart its primaries or repair the network until a majority is connected; " +
 				"docs/recovery.md covers a lost majority."
 			f.add(critical(noLeader, remedy).of(name), "database %s has no leader and accepts no writes", name)
 		}
-		if status := row.Text("currentStatus"); status != "online" && status != "unknown" {
-			server := cmp.Or(f.row("servers", row.Text("serverID")).Text("name"), row.Text("address"))
-			f.add(warning(replicaFailed, replaceReplica).on(server).of(name), "database %s is %s on server %s", name, status, server)
-		}
+		f.replica(row, led[name])
 	}
 	for _, row := range f.Tables["survivability"] {
 		if name := row.Text("database"); row["satisfied"] == false {
@@ -44,6 +41,35 @@ func (f *findings) databases() {
 			f.add(warning(survival, remedy).of(name), "database %s misses its survival goal: %s", name, row.Text("reason"))
 		}
 	}
+}
+
+// replica judges one row of SHOW DATABASES. Only a damaged replica may be replaced without a thought: the others can hold
+// commits that exist nowhere else.
+func (f *findings) replica(row Row, led bool) {
+	name, status := row.Text("name"), row.Text("currentStatus")
+	server := cmp.Or(f.row("servers", row.Text("serverID")).Text("name"), row.Text("address"))
+	remedy := "It needs only time. statusMessage in SHOW DATABASES shows the progress of a store copy."
+	switch cause := Kind(row.Text("cause")); {
+	case cause == diverged:
+		remedy = "Choose which side to keep. statusMessage in SHOW DATABASES counts the commits of each, and has both commands."
+		f.add(critical(diverged, remedy).on(server).of(name),
+			"the replica of database %s on server %s has diverged from its leader", name, server)
+		return
+	case cause == primaryRestored:
+		remedy = "Start its secondaries, then run CALL dbms.recreateDatabase('" + name + "') to continue from the most advanced replica."
+		f.add(critical(primaryRestored, remedy).on(server).of(name),
+			"the only primary of database %s runs on an older copy of the data folder of server %s", name, server)
+		return
+	case status == "online", status == "unknown", status == "leaderless" && !led:
+		return
+	case status == "leaderless":
+		remedy = "Run CALL dbms.cluster.checkConnectivity() on that server, which does not hear from the leader."
+	case status == "quarantined":
+		remedy = replaceReplica
+	case status == "offline":
+		remedy = "Read statusMessage in SHOW DATABASES."
+	}
+	f.add(warning(replicaFailed, remedy).on(server).of(name), "database %s is %s on server %s", name, status, server)
 }
 
 const replaceReplica = "Read statusMessage in SHOW DATABASES; dbms.unquarantineDatabase replaces a damaged replica."

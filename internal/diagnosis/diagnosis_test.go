@@ -58,7 +58,8 @@ func stage(t *testing.T, c *Cluster, line string) {
 	case "listed", "connectivity":
 		c.row(map[string]string{"listed": "servers", "connectivity": verb}[verb], s.ID)[args[0]] = rest(1)
 	case "loses":
-		c.Links = append(c.Links, Link{From: s.ID, To: "id-" + args[0], Loss: number(args[1]), Cause: args[2]})
+		c.Links = append(c.Links, Link{From: s.ID, To: "id-" + args[0], Loss: number(args[1]), Cause: args[2],
+			PacketsLost: uint64(400 * number(args[1]))})
 	case "down":
 		if row := c.row("servers", s.ID); row != nil {
 			row["health"] = "Unavailable"
@@ -76,6 +77,9 @@ func stage(t *testing.T, c *Cluster, line string) {
 		s.Metrics = append(s.Metrics, Sample{Name: args[0], Value: number(args[1]), Database: args[2]})
 	case "logs":
 		s.Report.Log = append(s.Report.Log, LogEntry{Time: c.Taken.Add(-duration(args[0])), Level: args[1], Message: rest(2)})
+	case "logs-with":
+		attrs := map[string]string{args[0]: strings.ReplaceAll(args[1], "_", " ")}
+		s.Report.Log = append(s.Report.Log, LogEntry{Time: c.Taken, Level: args[2], Message: rest(3), Attrs: attrs})
 	case "version":
 		s.Report.Version = args[0]
 	case "clock":
@@ -96,7 +100,7 @@ func stage(t *testing.T, c *Cluster, line string) {
 			if row["name"] == name && verb == "leaderless" {
 				row["writer"] = false
 			} else if row["name"] == name && row["serverID"] == "id-"+args[0] {
-				row["currentStatus"] = args[1]
+				row["currentStatus"], row["cause"] = args[1], args[2]
 			}
 		}
 	case "vulnerable":

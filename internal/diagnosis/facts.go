@@ -7,14 +7,17 @@ import (
 )
 
 // Statements are those whose rows a Cluster holds, by the name of their table. statusMessage and options are left out
-// because they can quote a value or a seed's URL.
+// because they can quote a value or a seed's URL; the column cause says only which known message a replica has.
 func Statements() map[string]string {
+	const columns = "name, type, serverID, address, access, role, writer, requestedStatus, currentStatus, " +
+		"currentPrimariesCount, currentSecondariesCount, requestedPrimariesCount, requestedSecondariesCount, " +
+		"lastCommittedTxn, replicationLag"
 	return map[string]string{
 		"servers": "SHOW SERVERS YIELD serverId, name, address, httpAddress, httpsAddress, state, health, hosting, " +
 			"requestedHosting, tags, modeConstraint, version, region, zone",
-		"databases": "SHOW DATABASES YIELD name, type, serverID, address, access, role, writer, requestedStatus, " +
-			"currentStatus, currentPrimariesCount, currentSecondariesCount, requestedPrimariesCount, " +
-			"requestedSecondariesCount, lastCommittedTxn, replicationLag",
+		"databases": "SHOW DATABASES YIELD " + columns + ", statusMessage RETURN " + columns + ", CASE " +
+			"WHEN statusMessage CONTAINS 'histories have diverged' THEN '" + string(diverged) + "' " +
+			"WHEN statusMessage CONTAINS 'only primary runs on an older copy' THEN '" + string(primaryRestored) + "' END AS cause",
 		"events":        "CALL dbms.cluster.events()",
 		"survivability": "CALL dbms.cluster.survivability()",
 		"format-level":  "CALL dbms.cluster.formatLevel()",
@@ -46,6 +49,7 @@ type Cluster struct {
 type Link struct {
 	From, To      string // ids
 	Loss          float64
+	PacketsLost   uint64
 	Cause, Detail string // as in dbms.cluster.checkConnectivity
 }
 

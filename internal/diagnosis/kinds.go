@@ -23,6 +23,9 @@ const (
 	notReady        Kind = "server-is-not-ready"
 	boltAddress     Kind = "bolt-address-does-not-answer"
 	lossyLink       Kind = "link-loses-packets"
+	primaryRestored Kind = "only-primary-was-restored"
+	diverged        Kind = "replica-has-diverged"
+	inconsistent    Kind = "replicas-differ"
 	replicaFailed   Kind = "replica-is-not-online"
 	noLeader        Kind = "database-has-no-leader"
 	blocking        Kind = "transaction-blocks-others"
@@ -71,6 +74,9 @@ func causes() []cause {
 		{notReady, ofServer[2:], ofDatabase},
 		{boltAddress, nil, nil},
 		{lossyLink, []Kind{stale}, nil},
+		{primaryRestored, []Kind{replicaFailed, loggedError}, ofDatabase},
+		{diverged, []Kind{replicaFailed, stale, loggedError}, ofDatabase},
+		{kind: inconsistent},
 		{replicaFailed, []Kind{stale, loggedError}, ofDatabase},
 		{noLeader, nil, []Kind{archiveStuck, standbyBehind, stale, survival, loggedError}},
 		{blocking, []Kind{memory}, nil},

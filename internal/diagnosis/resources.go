@@ -94,6 +94,10 @@ func (f *findings) log(s *Server) {
 			f.add(warning(noSecret, "Set server.cluster.secret as docs/security.md shows.").on(s.Name),
 				"a server has no cluster secret")
 		case strings.HasPrefix(e.Message, "a database has no leader"): // the tables say whether that still holds
+		case e.Message == "replica diverged" && s.Report.Now.Sub(e.Time) < recentErrors:
+			remedy := "Run dbms.cluster.checkConsistency again, and move the database off each server that it reports as diverged."
+			f.add(critical(inconsistent, remedy).of(e.Attrs["database"]),
+				"a consistency check within the last hour found that replicas of database %s differ", e.Attrs["database"])
 		case e.Level == "ERROR" && s.Report.Now.Sub(e.Time) < recentErrors:
 			p := warning(loggedError, "The server's own log has the details.").on(s.Name)
 			if database := e.Attrs["database"]; database != "" {

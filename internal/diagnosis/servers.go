@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -116,17 +117,43 @@ func (f *findings) detail(s *Server) string {
 	return ""
 }
 
-// lossMin is the share of lost packets from which the Prometheus rule warns.
-const lossMin = 0.005
+const (
+	lossMin = 0.005 // the share of lost packets from which the Prometheus rule warns
+	lostMin = 5     // on an idle link a single packet is above that share
+)
 
+// links reports lossy links by the server that has the most of them, since one bad interface spoils all of its links.
 func (f *findings) links() {
-	for _, link := range f.Links {
-		from, to := f.row("servers", link.From), f.row("servers", link.To)
-		if link.Loss >= lossMin && f.steady(link.From) && f.steady(link.To) {
-			remedy := "Check the path between them, and the UDP buffers of both."
-			f.add(warning(lossyLink, remedy).on(to.Text("name")), "%.1f%% of the packets from server %s to server %s are lost",
-				100*link.Loss, from.Text("name"), to.Text("name"))
+	lossy := slices.DeleteFunc(slices.Clone(f.Links), func(l Link) bool {
+		return l.Loss < lossMin || l.PacketsLost < lostMin || !f.steady(l.From) || !f.steady(l.To)
+	})
+	name := func(id string) string { return f.row("servers", id).Text("name") }
+	slices.SortFunc(lossy, func(a, b Link) int {
+		return cmp.Or(cmp.Compare(name(a.From), name(b.From)), cmp.Compare(name(a.To), name(b.To)))
+	})
+	for len(lossy) > 0 {
+		count, worst := map[string]int{}, lossy[0].To
+		for _, l := range lossy {
+			for _, id := range []string{l.To, l.From} {
+				if count[id]++; count[id] > count[worst] {
+					worst = id
+				}
+			}
 		}
+		p, peers := warning(lossyLink, "Check the path between them, and their UDP buffers."), []string{}
+		lossy = slices.DeleteFunc(lossy, func(l Link) bool {
+			if l.From != worst && l.To != worst {
+				return false
+			}
+			peers = append(peers, name(l.From), name(l.To))
+			text := fmt.Sprintf("%.1f%% of the packets from %s to %s are lost", 100*l.Loss, name(l.From), name(l.To))
+			p.Consequences = append(p.Consequences, Problem{Kind: lossyLink, Severity: Warning, Text: text})
+			return true
+		})
+		slices.Sort(peers)
+		peers = slices.DeleteFunc(slices.Compact(peers), func(peer string) bool { return peer == name(worst) })
+		f.add(p.on(append([]string{name(worst)}, peers...)...), "packets are lost between server %s and %s",
+			name(worst), strings.Join(peers, ", "))
 	}
 }
 

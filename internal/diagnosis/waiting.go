@@ -3,6 +3,7 @@ package diagnosis
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -62,10 +63,11 @@ func (w Waiting) String() string {
 // distrustWindow outlasts the minute for which the log can suppress a repeated message.
 const distrustWindow = 90 * time.Second
 
-// Distrusts reports whether a log has a recent handshake that failed over a secret or a certificate.
+// Distrusts reports whether a log has a recent handshake that failed over a secret or a certificate. The old id
+// of a server that came back empty is dialed until it is dropped, and that failure is not one of trust.
 func Distrusts(log []LogEntry, now time.Time) bool {
 	return slices.ContainsFunc(log, func(e LogEntry) bool {
-		return now.Sub(e.Time) < distrustWindow &&
+		return now.Sub(e.Time) < distrustWindow && !strings.Contains(e.Attrs["error"], "another server answers") &&
 			(e.Message == "did not trust a server" || e.Message == "a server does not trust this one")
 	})
 }

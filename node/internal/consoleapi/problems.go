@@ -40,6 +40,13 @@ func (s *Service) Problems(rows Rows) Endpoint {
 				known.Report, known.Metrics, known.Offset = f.Report, f.Metrics, f.Report.ClockOffset(asked, s.Host.Now())
 			})
 		}
+		wg.Go(func() {
+			for _, l := range gather[roundTrip](s, r, question{Kind: "round-trips"}).Items {
+				c.Links = append(c.Links, diagnosis.Link{
+					From: l.From, To: l.To, Loss: l.Loss, PacketsLost: l.PacketsLost, Cause: l.Cause, Detail: l.Detail,
+				})
+			}
+		})
 		var mu sync.Mutex
 		statements := diagnosis.Statements()
 		for _, name := range []string{"servers", "databases", "survivability", "connectivity"} {

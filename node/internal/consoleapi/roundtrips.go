@@ -14,6 +14,7 @@ type roundTrip struct {
 
 	// Over the last 30 s. Releases before 0.4 send none of what follows.
 	Loss        float64 `json:"loss"` // share of the packets sent
+	PacketsLost uint64  `json:"packetsLost"`
 	Sent        float64 `json:"sentBytesPerSecond"`
 	Received    float64 `json:"receivedBytesPerSecond"`
 	Connections int     `json:"connections"`
@@ -38,7 +39,7 @@ func (s *Service) localRoundTrips() []roundTrip {
 		if f := figures[m.ID]; m.ID != s.ID && (known || f.Cause != "") {
 			out = append(out, roundTrip{
 				From: s.ID, To: m.ID, Millis: float64(rtt.Microseconds()) / 1000, Loss: f.Loss, Sent: f.Sent, Received: f.Received,
-				Connections: f.Connections, Cause: string(f.Cause), Detail: f.Detail,
+				PacketsLost: f.PacketsLost, Connections: f.Connections, Cause: string(f.Cause), Detail: f.Detail,
 			})
 		}
 	}

@@ -64,18 +64,19 @@ type sample struct {
 type Figures struct {
 	RTT            time.Duration // 0 without a connection
 	Loss           float64       // share of the packets sent
-	Sent, Received float64       // bytes a second
+	PacketsLost    uint64
+	Sent, Received float64 // bytes a second
 	Connections    int
 	transport.Problem
 }
 
 func figures(first, last sample) Figures {
-	f := Figures{RTT: last.RTT, Connections: last.Connections}
+	f := Figures{RTT: last.RTT, Connections: last.Connections, PacketsLost: last.PacketsLost - first.PacketsLost}
 	if seconds := last.at.Sub(first.at).Seconds(); seconds > 0 {
 		f.Sent, f.Received = float64(last.Sent-first.Sent)/seconds, float64(last.Received-first.Received)/seconds
 	}
 	if sent := last.PacketsSent - first.PacketsSent; sent > 0 {
-		f.Loss = min(float64(last.PacketsLost-first.PacketsLost)/float64(sent), 1)
+		f.Loss = min(float64(f.PacketsLost)/float64(sent), 1)
 	}
 	return f
 }
