@@ -16,7 +16,11 @@ import (
 	"graticule/internal/diagnosis"
 )
 
-const fileMax = 64 << 20
+const (
+	fileMax = 64 << 20
+	// probeTime is added to the timeout of the connectivity check, which itself waits for servers that do not answer.
+	probeTime = 15 * time.Second
+)
 
 // cluster is everything that was collected.
 type cluster struct {
@@ -156,7 +160,11 @@ func roster(rows []diagnosis.Row, entry *httpclient.Client, given []*server) []*
 }
 
 func (o *options) query(ctx context.Context, client *httpclient.Client, name string) ([]diagnosis.Row, error) {
-	ctx, cancel := context.WithTimeout(ctx, o.timeout)
+	timeout := o.timeout
+	if name == "connectivity" {
+		timeout += probeTime
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	rows, err := client.System(ctx, diagnosis.Statements()[name], nil)
 	table := make([]diagnosis.Row, len(rows))
