@@ -95,28 +95,25 @@ def run_graticule(data: Vectors, queries: Vectors) -> float:
 
 
 def hard_recalls(data: Vectors, queries: Vectors) -> list[float]:
-    """Recall under filters: with 30 % equal vectors, and after half of all were replaced. Each uses half of the data."""
-    rng, recalls, lists = np.random.default_rng(1), [], queries[:100].tolist()
+    """Recall under filters and rules, on half of the data: with 30 % equal vectors, and after half were replaced."""
+    rng, recalls = np.random.default_rng(1), []
     stored, spare = np.array_split(data.copy(), 2)
     stored[rng.random(len(stored)) < 0.3] = queries[0]
     with servers.graticule() as server:
 
         def measure(name: str) -> None:
             server.settle()
-            exact, cells = queries[:100] @ stored.T, []
-            for one_in in datasets.FILTERS:
-                before = server.cpu()
-                found = [server.nearest_where(q, one_in) for q in lists]
-                recalls.append(datasets.recall(exact, found, one_in))
-                cells.append(f"{100 / one_in:g} %: {recalls[-1]:.3f} in {10 * (server.cpu() - before):.1f} ms")
-            print(f"    {name}, among", "; ".join(cells))
+            print(f"    {name}:")
+            for case, recall, milliseconds in server.filtered(queries[:100], queries[:100] @ stored.T):
+                print(f"      {case:12} recall {recall:.3f}, {milliseconds:.1f} ms")
+                recalls.append(recall)
 
         server.create_index(data.shape[1])
         server.store(list(range(len(stored))), stored)
         measure("30 % equal")
         ids = rng.permutation(len(stored))[: len(stored) // 2]
         stored[ids] = spare[: len(ids)]
-        server.store(ids.tolist(), stored[ids], replace=True)
+        server.store(ids.tolist(), stored[ids], existing=True)
         measure("half replaced")
     return recalls
 

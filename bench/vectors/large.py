@@ -14,10 +14,11 @@ def main() -> None:
     parser.add_argument("--count", type=int, default=500_000)
     parser.add_argument("--dimensions", type=int, default=768)
     parser.add_argument("--memory-mib", type=int, default=1536)
+    parser.add_argument("--keep", help="an empty folder for the server's data, which is left there")
     args = parser.parse_args()
     draw = datasets.generator(args.dimensions)
     queries, cosines = draw(60), []
-    with servers.memory_cgroup(args.memory_mib) as cgroup, servers.graticule(cgroup) as server:
+    with servers.memory_cgroup(args.memory_mib) as cgroup, servers.graticule(cgroup, args.keep) as server:
         for start in range(0, args.count, 10_000):
             vectors = draw(min(10_000, args.count - start))
             cosines.append(queries @ vectors.T)
@@ -32,12 +33,9 @@ def main() -> None:
         server.settle()
         print(f"build: {server.cpu() - loaded:.0f} CPU seconds", flush=True)
         exact, recalls = np.concatenate(cosines, axis=1), []
-        for one_in in datasets.FILTERS:
-            before = server.cpu()
-            found = [server.nearest_where(q, one_in) if one_in > 1 else server.nearest(q) for q in queries.tolist()]
-            milliseconds = 1000 * (server.cpu() - before) / len(queries)
-            recalls.append(datasets.recall(exact, found, one_in))
-            print(f"search among {100 / one_in:g} %: recall {recalls[-1]:.3f}, {milliseconds:.1f} CPU ms", flush=True)
+        for case, recall, milliseconds in server.filtered(queries, exact):
+            print(f"search, {case:12} recall {recall:.3f}, {milliseconds:.1f} CPU ms", flush=True)
+            recalls.append(recall)
         size = server.disk_bytes("data/databases/*/store/*") / (4 * args.count * args.dimensions)
         print(f"peak resident: {server.peak_mib()} MiB; store: {size:.2f} times the 32-bit vectors")
     if min(recalls) < 0.95:

@@ -1,5 +1,6 @@
 """The servers of the vector benchmarks, on the loopback, with their CPU clocks."""
 
+import base64
 import contextlib
 import os
 import socket
@@ -8,7 +9,8 @@ import tempfile
 import time
 import urllib.request
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -16,17 +18,19 @@ import neo4j
 from neo4j.exceptions import DriverError, Neo4jError
 from neo4j.vector import Vector
 
-from datasets import Vectors
+from datasets import FILTERS, Vectors, recall
 
 ROOT = Path(__file__).resolve().parents[2]
 BINARY = os.environ.get("GRATICULE", str(ROOT / "bin/graticule"))
 JARS = os.environ.get("JARS", str(ROOT / "build/neo4j/lib"))
+PASSWORD = "of-the-benchmark"
 
 
 @dataclass
 class Server:
     pid: int
     folder: Path
+    bolt: str
     session: neo4j.Session
     takes_vectors: bool  # as values of their own type, which the driver sends much faster than lists
     http: str = ""
@@ -52,9 +56,10 @@ class Server:
         self.settle()
         return self.cpu() - before
 
-    def store(self, ids: list[int], vectors: Vectors, replace: bool = False) -> None:
-        """Stores lists of floats in the property e of (:Doc {i: id})."""
-        node = "MATCH (d:Doc {i: $ids[j]})" if replace else "CREATE (d:Doc {i: $ids[j]})"
+    def store(self, ids: list[int], vectors: Vectors, existing: bool = False) -> None:
+        """Stores lists of floats in the property e of (:Doc {i: id}). Its `every` is the largest filter that it passes."""
+        every = f"[n IN {list(FILTERS)} WHERE $ids[j] % n = 0][-1]"
+        node = "MATCH (d:Doc {i: $ids[j]})" if existing else f"CREATE (d:Doc {{i: $ids[j], every: {every}}})"
         text = f"UNWIND range(0, size($ids) - 1) AS j {node} "
         for start in range(0, len(ids), 500):
             some, rows = ids[start : start + 500], vectors[start : start + 500]
@@ -78,6 +83,33 @@ class Server:
         search = "SEARCH d IN (VECTOR INDEX v FOR $q WHERE d.i % $n = 0 LIMIT 10)"
         return [row[0] for row in self.run(f"CYPHER 25 MATCH (d:Doc) {search} RETURN d.i", q=query, n=one_in)]
 
+    @contextlib.contextmanager
+    def under_rule(self, one_in: int) -> Iterator["Server"]:
+        """The server as a user from whom a property rule hides the nodes that nearest_where would pass over."""
+        name = f"one_in_{one_in}"
+        for command in (
+            f"CREATE USER {name} IF NOT EXISTS SET PASSWORD '{PASSWORD}' CHANGE NOT REQUIRED",
+            f"CREATE ROLE {name} IF NOT EXISTS",
+            f"GRANT MATCH {{*}} ON GRAPH neo4j FOR (d:Doc) WHERE d.every >= {one_in} TO {name}",
+            f"GRANT ROLE {name} TO {name}",
+        ):
+            self.run(command)
+        with connect(self.bolt, name) as driver, driver.session(database="neo4j") as session:
+            yield replace(self, session=session)
+
+    def filtered(self, queries: Vectors, exact: Vectors) -> Iterator[tuple[str, float, float]]:
+        """The name, recall and CPU milliseconds of searches under each filter, as a condition and as a property rule."""
+
+        def measure(search: Callable[[list[float]], list[int]], one_in: int) -> tuple[float, float]:
+            before, found = self.cpu(), [search(q) for q in queries.tolist()]
+            return recall(exact, found, one_in), 1000 * (self.cpu() - before) / len(found)
+
+        yield "no filter", *measure(self.nearest, 1)
+        for one_in in FILTERS[1:]:
+            yield f"WHERE {100 / one_in:g} %", *measure(partial(self.nearest_where, one_in=one_in), one_in)
+            with self.under_rule(one_in) as restricted:
+                yield f"rule {100 / one_in:g} %", *measure(restricted.nearest, one_in)
+
     def disk_bytes(self, pattern: str) -> int:
         """The space of the files that match, without holes, and with hard links counted once."""
         files = {}
@@ -87,7 +119,9 @@ class Server:
         return sum(files.values())
 
     def metric(self, name: str) -> float:
-        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"http://{self.http}/metrics") as answer:
+        credentials = base64.b64encode(f"neo4j:{PASSWORD}".encode()).decode()
+        request = urllib.request.Request(f"http://{self.http}/metrics", None, {"Authorization": f"Basic {credentials}"})
+        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request) as answer:
             return next(float(line.split()[1]) for line in answer if line.startswith(name.encode() + b" "))
 
     def peak_mib(self) -> int:
@@ -100,12 +134,17 @@ def free_address() -> str:
         return f"127.0.0.1:{s.getsockname()[1]}"
 
 
+def connect(bolt: str, user: str = "neo4j") -> neo4j.Driver:
+    return neo4j.GraphDatabase.driver(f"bolt://{bolt}", auth=(user, PASSWORD), notifications_min_severity="OFF")
+
+
 @contextlib.contextmanager
 def running(command: list[str], folder: Path, bolt: str, takes_vectors: bool) -> Iterator[Server]:
+    env = {**os.environ, "NEO4J_AUTH": f"neo4j/{PASSWORD}"}
     with (
         (folder / "log").open("w") as log,
-        subprocess.Popen(command, cwd=folder, stdin=subprocess.PIPE, stdout=log, stderr=log) as process,
-        neo4j.GraphDatabase.driver(f"bolt://{bolt}", notifications_min_severity="OFF") as driver,
+        subprocess.Popen(command, cwd=folder, env=env, stdin=subprocess.PIPE, stdout=log, stderr=log) as process,
+        connect(bolt) as driver,
     ):
         try:
             assert process.stdin
@@ -120,17 +159,18 @@ def running(command: list[str], folder: Path, bolt: str, takes_vectors: bool) ->
                     raise SystemExit((folder / "log").read_text())
                 time.sleep(0.5)
             with driver.session(database="neo4j") as session:
-                yield Server(process.pid, folder, session, takes_vectors)
+                yield Server(process.pid, folder, bolt, session, takes_vectors)
         finally:
             process.kill()
 
 
 @contextlib.contextmanager
-def graticule(cgroup: Path | None = None) -> Iterator[Server]:
-    with tempfile.TemporaryDirectory() as folder:
+def graticule(cgroup: Path | None = None, keep: str | None = None) -> Iterator[Server]:
+    """A server in a temporary folder, or in the folder `keep`."""
+    with contextlib.nullcontext(keep) if keep else tempfile.TemporaryDirectory() as folder:
         bolt = free_address()
         addresses = {"bolt": bolt, "http": free_address(), "cluster": free_address()}
-        command = [BINARY, "server", "--data", "data", "--set=dbms.security.auth_enabled=false"]
+        command = [BINARY, "server", "--data", "data"]
         command += [f"--set=server.{name}.listen_address={address}" for name, address in addresses.items()]
         if cgroup:
             command = ["/bin/sh", "-c", 'echo $$ > "$0/cgroup.procs" && exec "$@"', str(cgroup), *command]
