@@ -14,15 +14,17 @@ def main() -> None:
     parser.add_argument("--count", type=int, default=500_000)
     parser.add_argument("--dimensions", type=int, default=768)
     parser.add_argument("--memory-mib", type=int, default=1536)
-    parser.add_argument("--keep", help="an empty folder for the server's data, which is left there")
+    parser.add_argument("--keep", help="a folder for the server's data; another run goes on with what is in it")
     args = parser.parse_args()
     draw = datasets.generator(args.dimensions)
     queries, cosines = draw(60), []
     with servers.memory_cgroup(args.memory_mib) as cgroup, servers.graticule(cgroup, args.keep) as server:
+        [[stored]] = server.run("MATCH (d:Doc) RETURN count(d)")
         for start in range(0, args.count, 10_000):
             vectors = draw(min(10_000, args.count - start))
             cosines.append(queries @ vectors.T)
-            server.store(list(range(start, start + len(vectors))), vectors)
+            skip = max(0, stored - start)
+            server.store(list(range(start + skip, start + len(vectors))), vectors[skip:])
         server.settle()
         loaded = server.cpu()
         print(f"load: {loaded:.0f} CPU seconds", flush=True)

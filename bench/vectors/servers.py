@@ -71,9 +71,8 @@ class Server:
                 )
 
     def create_index(self, dimensions: int) -> None:
-        self.run(
-            f"CREATE VECTOR INDEX v FOR (d:Doc) ON d.e OPTIONS {{indexConfig: {{`vector.dimensions`: {dimensions}}}}}"
-        )
+        options = f"{{indexConfig: {{`vector.dimensions`: {dimensions}}}}}"
+        self.run(f"CREATE VECTOR INDEX v IF NOT EXISTS FOR (d:Doc) ON d.e OPTIONS {options}")
 
     def nearest(self, query: list[float], candidates: int = 10) -> list[int]:
         text = "CALL db.index.vector.queryNodes('v', $k, $q) YIELD node RETURN node.i LIMIT 10"
