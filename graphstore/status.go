@@ -56,6 +56,9 @@ func Status(err error) *status.Error {
 		return status.New(status.Outdated, "50N42", "The transaction read data that a newer commit has changed; run it again.")
 	case errors.Is(err, ErrTooLarge):
 		return status.New(status.TransactionOutOfMemory, "51N71", "The changes of the transaction use more than the limit %d MiB. Commit them in parts, for example with CALL { ... } IN TRANSACTIONS.", replication.EntryMax>>20)
+	case errors.Is(err, ErrNotAVector):
+		const text = "A query vector must have finite coordinates and a finite length, which for cosine similarity is not zero."
+		return status.New(status.ArgumentError, "22NBG", "22NBG: Invalid vector coordinates. %s", text).Explained(text)
 	case errors.Is(err, ErrNotStorable):
 		e := status.New(status.TypeError, "50N42", "Property values can only be of primitive types or arrays thereof.")
 		e.Detail = "InvalidPropertyType"
