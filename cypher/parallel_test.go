@@ -18,6 +18,18 @@ import (
 // several are workers that help every statement that can be helped.
 func several() *exec.Workers { return &exec.Workers{Limit: 3, Rows: 1} }
 
+func TestOnlySecondariesTakeExtraWorkers(t *testing.T) {
+	d := newDatabase(t)
+	d.mustRun(t, "UNWIND range(1, 500) AS i CREATE (:A {i: i})")
+	for _, secondary := range []bool{false, true} {
+		d.Workers, d.Secondary = &exec.Workers{Extra: 1, Rows: 1}, secondary
+		d.mustRun(t, "MATCH (n:A) RETURN sum(n.i)")
+		if helped := d.Workers.Helped() > 0; helped != secondary {
+			t.Errorf("secondary: %v, helped: %v", secondary, helped)
+		}
+	}
+}
+
 // TestSeveralCoresGiveWhatOneGives compares statements whose rows are grouped on
 // several cores with the same ones on one: rows, their order, and errors.
 func TestSeveralCoresGiveWhatOneGives(t *testing.T) {

@@ -34,7 +34,9 @@ type Database struct {
 	Disk  *spill.Disk // for rows that do not fit into it; nil: none
 	// Workers may help statements; nil: there are none.
 	Workers *exec.Workers
-	ids     *graphstore.LeasedIDs
+	// Secondary has statements run as on a secondary.
+	Secondary bool
+	ids       *graphstore.LeasedIDs
 
 	mu     sync.Mutex // guards the fields below, and the order of what is applied
 	index  uint64
@@ -104,6 +106,7 @@ func (d *Database) run(ctx context.Context, query string, params *graph.Map) (*R
 		return nil, err
 	}
 	env := cypher.Env{Environment: exec.Environment{Graph: tx, Params: params, Statement: Now, Transaction: Now, DatabaseID: "db", Database: "neo4j", Imports: exec.Imports{Dir: d.ImportDir, Blocked: d.Blocked, Export: d.Export}, Account: &exec.Account{Limit: d.MemoryLimit}, Disk: d.Disk, Workers: d.Workers}}
+	env.Secondary = d.Secondary
 	h := &host{d: d, ctx: ctx, tx: tx}
 	defer func() { h.tx.Close() }()
 	env.Graph, env.Host = h.over(tx), h

@@ -35,6 +35,8 @@ type Environment struct {
 	Disk    *spill.Disk // for rows that do not fit; nil: none are written
 	Workers *Workers    // that may help; nil: there are none
 
+	Secondary bool // the graph is that of a secondary, which takes no part in commits
+
 	Scheduler Scheduler // nil: the run never waits for its turn
 
 	inBatch bool // of CALL IN TRANSACTIONS

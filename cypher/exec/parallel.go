@@ -32,17 +32,29 @@ const parallelRows = 100_000
 // own is not counted. The zero value has none.
 type Workers struct {
 	Limit int
+	Extra int     // more that may help statements on secondaries
 	Rows  float64 // that a step of a plan must expect to make to be helped; 0 means 100,000
 
 	busy, helped atomic.Int64
 	spares       spares
 }
 
-// take gives how many may help now, at most as many as are wanted.
-func (w *Workers) take(wanted int) int {
+// helpers returns how many goroutines may help a run and all others together.
+func (e *Environment) helpers() int {
+	switch {
+	case e.Workers == nil:
+		return 0
+	case e.Secondary:
+		return e.Workers.Limit + e.Workers.Extra
+	}
+	return e.Workers.Limit
+}
+
+// take gives how many may help now, if limit may all together.
+func (w *Workers) take(limit int) int {
 	for {
 		busy := w.busy.Load()
-		n := min(int64(w.Limit)-busy, int64(wanted))
+		n := int64(limit) - busy
 		if n <= 0 {
 			return 0
 		}
@@ -80,7 +92,7 @@ var splits = map[string]bool{"AllNodesScan": true, "NodeByLabelScan": true, "Int
 // severalCores tells how p and the groups of its rows are made on several cores;
 // nil when they are not.
 func severalCores(r *eval.Run, p *match.Pattern, ops []match.Op, groups *project.GroupSink) *teamwork {
-	if executionOf(r).env.Workers == nil || executionOf(r).env.Workers.Limit < 1 || executionOf(r).env.Host == nil || executionOf(r).serial || r.Writes || r.Profile != nil || executionOf(r).depth > 0 || groups.First != nil || groups.P.Inexact.Load() {
+	if executionOf(r).env.helpers() < 1 || executionOf(r).env.Host == nil || executionOf(r).serial || r.Writes || r.Profile != nil || executionOf(r).depth > 0 || groups.First != nil || groups.P.Inexact.Load() {
 		return nil
 	}
 	for _, a := range groups.P.Aggs {
@@ -104,7 +116,7 @@ func (t *teamwork) run(f eval.Frame) (done bool, err error) {
 	if t.r.Weight > 1 || s.Place > 0 || len(s.Order) > 0 || s.Late != nil {
 		return false, nil // there are groups of earlier rows
 	}
-	helpers := pool.take(pool.Limit)
+	helpers := pool.take(executionOf(t.r).env.helpers())
 	if helpers == 0 {
 		return false, nil
 	}

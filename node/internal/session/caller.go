@@ -1,6 +1,8 @@
 package session
 
 import (
+	"slices"
+
 	"graticule/cypher"
 	"graticule/cypher/exec"
 	"graticule/graph"
@@ -26,8 +28,11 @@ func (t *transaction) Environment() cypher.Env {
 	imports := m.Config.Imports
 	imports.Refused, imports.Denied = grants.MayLoad(), grants.Set.DeniedNetworks()
 	return cypher.Env{
-		Environment: exec.Environment{Server: t, Imports: imports, Zone: m.Config.TimeZone, Workers: &m.workers},
-		Commands:    m.Admin.Commands(t), Named: t.isAlias,
+		Environment: exec.Environment{
+			Server: t, Imports: imports, Zone: m.Config.TimeZone, Workers: &m.workers,
+			Secondary: t.scope.Database != nil && slices.Contains(t.scope.Database.Readers, m.ID),
+		},
+		Commands: m.Admin.Commands(t), Named: t.isAlias,
 	}
 }
 

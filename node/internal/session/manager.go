@@ -58,6 +58,7 @@ func (m *Manager) Init() {
 	workers := m.Config.ParallelWorkers
 	if workers == 0 {
 		workers = runtime.GOMAXPROCS(0) - 1
+		m.workers.Extra = min(workers, 1) // reads on secondaries may take the last core too
 	}
 	m.workers.Limit = max(workers-1, 0) // a statement's own goroutine is one of them
 }
