@@ -250,8 +250,15 @@ func (b *builder) join(a action) {
 		}
 	}
 	side.add(a.side)
-	j := &patternJoin{Side: side.ops, outer: slices.Sorted(maps.Keys(side.outer))}
+	j, name := &patternJoin{Side: side.ops}, "NodeHashJoin"
 	var names []string
+	if len(a.on) == 0 {
+		name = "CartesianProduct"
+		if text, ok := b.equate(j, side); ok {
+			name, names = "ValueHashJoin", []string{text}
+		}
+	}
+	j.outer = slices.Sorted(maps.Keys(side.outer))
 	for _, n := range a.on {
 		j.on = append(j.on, n.Slot)
 		names = append(names, n.title())
@@ -269,10 +276,6 @@ func (b *builder) join(a action) {
 		}
 		b.earlier = append(b.earlier, side.earlier...)
 	}
-	name := "NodeHashJoin"
-	if len(a.on) == 0 {
-		name = "CartesianProduct"
-	}
 	at := len(b.ops)
 	b.ops = append(b.ops, Op{Name: name, Details: strings.Join(names, ", "), Rows: a.rows, build: j.build, Side: j})
 	for i := range b.used {
@@ -283,6 +286,21 @@ func (b *builder) join(a action) {
 	}
 	maps.Copy(b.outer, side.outer)
 	b.filtered(a, at)
+}
+
+// equate gives a join the operands of an equality between its two parts, and returns the text of that condition.
+func (b *builder) equate(j *patternJoin, side *builder) (text string, ok bool) {
+	for i, pr := range b.p.preds {
+		for k, here := range pr.operands {
+			there := pr.operands[1-k]
+			if !b.used[i] && !side.used[i] && b.ready(b.have, here.deps) && b.ready(side.have, there.deps) {
+				j.probed, j.stored = here.value, there.value
+				side.reads(there.deps)
+				return pr.text, true
+			}
+		}
+	}
+	return "", false
 }
 
 // expand picks the step that solves x in the state the order gives.

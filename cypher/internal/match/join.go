@@ -2,6 +2,7 @@ package match
 
 import (
 	"encoding/binary"
+	"hash/fnv"
 	"slices"
 
 	"graticule/cypher/internal/eval"
@@ -10,7 +11,8 @@ import (
 
 // A patternJoin puts the rows of one part of a pattern, its side, into a table
 // by the nodes it has in common with the other part, whose rows then look them
-// up. Without such nodes it gives every pair.
+// up. Without such nodes it goes by the operands of an equality, which a filter behind it
+// checks, and without these it gives every pair.
 // A table that outgrows the memory goes to files (putoff.go).
 type patternJoin struct {
 	Side  []Op
@@ -19,6 +21,8 @@ type patternJoin struct {
 	slots []int    // that the side fills for the rows
 	right []*Rel   // relationships of the side
 	left  [][]*Rel // for each of these, those of the other part from which it must differ
+
+	probed, stored eval.Expr // the operands of the other part and of the side; nil: none
 }
 
 // joining is the state of a join in a run.
@@ -29,6 +33,7 @@ type joining struct {
 	late   *LateJoin
 	solve  eval.Push
 	filled bool
+	paired bool          // an operand has failed: every pair goes on, so that conditions decide in their order
 	filed  bool          // the table is in files
 	made   []graph.Value // values of outer that the table was made for
 	keys   []byte        // of the rows, 8 bytes for each node
@@ -75,7 +80,11 @@ func (j *joining) lookUp(f eval.Frame, next eval.Push) error {
 			return err
 		}
 	}
-	j.keyOf(f)
+	if matches := j.keyOf(f, j.probed); !j.filled {
+		return j.lookUp(f, next)
+	} else if !matches {
+		return nil
+	}
 	if j.filed {
 		return j.late.putOff(j.key, f)
 	}
@@ -141,7 +150,9 @@ const (
 
 // take puts a row of the side into the table.
 func (j *joining) take(f eval.Frame) error {
-	j.keyOf(f)
+	if !j.filled || !j.keyOf(f, j.stored) {
+		return nil
+	}
 	row := int32(len(j.next))
 	if j.filed {
 		return j.file(f)
@@ -154,7 +165,6 @@ func (j *joining) take(f eval.Frame) error {
 		if err := j.spill(); err != nil {
 			return err
 		}
-		j.keyOf(f)
 		return j.file(f)
 	}
 	j.hold(n)
@@ -186,7 +196,7 @@ func (j *joining) file(f eval.Frame) error {
 
 // spill writes the table to files.
 func (j *joining) spill() error {
-	size, width := 8*len(j.on), len(j.slots)
+	size, width := len(j.key), len(j.slots) // all keys are of one size
 	for row := range j.next {
 		if err := j.late.add(j.keys[row*size:(row+1)*size], j.values[row*width:(row+1)*width]...); err != nil {
 			return err
@@ -197,11 +207,24 @@ func (j *joining) spill() error {
 	return nil
 }
 
-func (j *joining) keyOf(f eval.Frame) {
-	j.key = j.key[:0]
+// keyOf sets the key of a row, and tells whether any row can match it. If the operand fails, the table must be
+// filled again.
+func (j *joining) keyOf(f eval.Frame, operand eval.Expr) (matches bool) {
+	if j.key = j.key[:0]; operand != nil && !j.paired {
+		v, err := operand(j.r, f)
+		if err != nil {
+			j.paired, j.filled = true, false
+			return false
+		}
+		h := fnv.New64a()
+		_, _ = h.Write(graph.AppendKey(j.key, v)) // a hash takes all bytes
+		j.key = h.Sum(j.key)
+		return !v.IsNull()
+	}
 	for _, s := range j.on {
 		j.key = binary.BigEndian.AppendUint64(j.key, uint64(f[s].NodeID()))
 	}
+	return true
 }
 
 // apart tells whether no relationship of one part stands in the other.

@@ -163,6 +163,7 @@ type predicate struct {
 	walk       *walkCondition // what a walk may check in place of test; nil for most
 
 	reads        []variableRead
+	operands     []operand     // of an equality that a join may look up; nil for any other
 	differs      bool          // it is a <> b of two variables
 	alternatives [][]predicate // of a disjunction, each a conjunction; nil: it is not worth splitting
 }

@@ -108,7 +108,32 @@ func (c *Compiler) conjunct(p *Pattern, condition logical.Condition) {
 	pr.searches = ast.Any(e, logical.IsSearch)
 	pr.reads = ReadsOf(e, c.Scope.Slots, nil)
 	pr.differs, pr.alternatives = differs(e), c.alternatives(p, e)
+	if len(p.Rels) > 0 {
+		pr.operands = c.operands(e)
+	}
 	p.preds = append(p.preds, pr)
+}
+
+// operand is one side of an equality.
+type operand struct {
+	value eval.Expr
+	deps  map[int]bool
+}
+
+// operands compiles both sides of an equality of values that depend on the row alone; nil for any other condition.
+func (c *Compiler) operands(e ast.Expr) (out []operand) {
+	x, ok := e.(*ast.Comparison)
+	if !ok || len(x.Ops) != 1 || x.Ops[0] != ast.OpEqual || ast.Any(e, logical.IsSearch) || c.Plan.Volatile(e) {
+		return nil
+	}
+	for _, side := range x.Operands {
+		deps := c.Deps(side)
+		if len(deps) == 0 {
+			return nil
+		}
+		out = append(out, operand{c.Expr(side), deps})
+	}
+	return out
 }
 
 // seeks notes what an index may do for conjunct e.
