@@ -53,6 +53,10 @@ func TestNoSpellingMakesAProduct(t *testing.T) {
 		"CYPHER 25 UNWIND range(1, 300) AS i MATCH (c:Client) FILTER c['id'] = i RETURN count(c)",
 		"UNWIND range(1, 300) AS i CALL () { MATCH (c:Client) RETURN c } WITH * WHERE c.id = 1 RETURN count(*)",
 		"MATCH (c:Client), (b:Bill) WHERE toLower(c.mail) = toLower(b.mail) RETURN count(*)",
+		"MATCH (a)-[:PAYS]->(b), (c)-[:TO]->(d) WHERE a.id * 1000 + b.id = c.no * 1000.0 + d.id + 1 RETURN count(*), sum(b.id)",
+		"UNWIND [1, 7] AS k MATCH (a)-[:PAYS]->(b) MATCH (c)-[:TO]->(d) WHERE [a.id, b.id] = [c.no, d.id + k] RETURN k, count(*)",
+		"MATCH (a)-[:PAYS]->(b), (c)-[:TO]->(d) WHERE a.none + b.id = c.none + d.id RETURN count(*)",
+		"MATCH (a:Client), (b:Bill) WITH a.id + b.no AS x ORDER BY x RETURN x LIMIT 0",
 		"MATCH (c:Client) OPTIONAL MATCH (b:Bill) WHERE toLower(b.mail) = c.mail + '0' RETURN count(b), count(*)",
 		"MATCH (c:Client) WHERE NOT EXISTS { MATCH (b:Bill) WHERE b.no = c.id * 2 } SET c.odd = true RETURN count(*)",
 		"MATCH (c:Client) CALL (c) { MATCH (b:Bill {no: c.id}) RETURN count(b) AS n } RETURN sum(n)",
@@ -77,6 +81,11 @@ func TestGuardedConditionsDoNotFail(t *testing.T) {
 		"UNWIND [0, 2] AS i MATCH (c:Client) WHERE c.id < i WITH * WHERE c.id = 2 / i RETURN c.id",
 		"UNWIND [0, 2] AS i MATCH ()-[r:PAYS]->() WHERE r.n < i WITH * WHERE id(r) = -2 / i RETURN r.n",
 		"MATCH (c:Client), (b:Bill) WHERE b.no > 0 AND c.id > 0 AND 600 / b.no = 300 / c.id RETURN count(*)",
+		"MATCH (a)-[:PAYS]->(b), (c)-[:TO]->(d) WHERE a.id * c.no > 0 AND 600 / a.id + b.id = d.id + c.no RETURN count(*)",
+		"MATCH (a)-[:PAYS]->(b), (c)-[:TO]->(d) WHERE a.id * c.no > 0 AND a.id + b.id = d.id + 600 / c.no RETURN count(*)",
+		"CREATE (n:Gone) DELETE n WITH n UNWIND [] AS x WITH * WHERE n.id = 1 RETURN count(*)",
+		"CREATE (n:Gone) FOREACH (i IN [1] | DELETE n) WITH n UNWIND [] AS x WITH * WHERE n.id = 1 RETURN count(*)",
+		"CREATE (n:Gone) WITH n CALL (n) { DELETE n } WITH n UNWIND [] AS x WITH * WHERE n.id = 1 RETURN count(*)",
 		"UNWIND [1, {id: 2}] AS x MATCH (c:Client {id: 2}) WHERE x <> c.id - 1 WITH * WHERE x.id = 2 RETURN c.id",
 	} {
 		d.agree(query)
@@ -127,5 +136,15 @@ func TestListsThatShareABeginningStayApart(t *testing.T) {
 	const query = "WITH reduce(a = [], x IN range(1, 20) | a + x) AS a WITH a, a + 0 AS b, a + [7, 8] AS c RETURN a[19..], b[19..], c[19..]"
 	if got := mustRun(t, newDatabase(t), query); got != "[20], [20, 0], [20, 7, 8]" {
 		t.Errorf("got %s", got)
+	}
+}
+
+func TestASortKeyNamesTheColumnThatHidesAVariable(t *testing.T) {
+	d := newDatabase(t)
+	for _, tail := range []string{"p AS q, q AS p ORDER BY p", "DISTINCT p AS z, q AS p ORDER BY p", "p AS z, min(q) AS p ORDER BY p"} {
+		query := "UNWIND [1, 2, 3] AS p WITH p, -p AS q RETURN " + tail
+		if got := mustRun(t, d, query); got != "3, -3; 2, -2; 1, -1" {
+			t.Errorf("%s gives %s", query, got)
+		}
 	}
 }

@@ -71,7 +71,7 @@ type spareSink struct {
 	enough *eval.Enough
 }
 
-func (s *spareSink) push(f eval.Frame) error {
+func (s *spareSink) Push(f eval.Frame) error {
 	for _, limit := range s.limits {
 		if v, err := limit(s.r, f); err == nil && v.Kind() == graph.KindInt && v.AsInt() == 0 {
 			return s.enough

@@ -183,6 +183,9 @@ func (st *Statement) Scopes(p *Pipeline) []Scope {
 
 // After returns the scope behind an operator.
 func (st *Statement) After(op Operator, s Scope) Scope {
+	if deletes(op) {
+		s = s.withoutEntities()
+	}
 	switch op := op.(type) {
 	case *Match:
 		for _, part := range op.Parts {
@@ -211,6 +214,40 @@ func (st *Statement) After(op Operator, s Scope) Scope {
 		}
 	}
 	return s
+}
+
+// withoutEntities forgets which variables are nodes and relationships. Reading one that was deleted fails, so no pass may
+// take their properties and labels for safe.
+func (s Scope) withoutEntities() (out Scope) {
+	if !slices.ContainsFunc(s.Variables(), func(v Variable) bool { return v.Kind.IsEntity() }) {
+		return s
+	}
+	for _, v := range s.Variables() {
+		if v.Kind.IsEntity() {
+			v.Kind = Any
+		}
+		out = out.with(v)
+	}
+	return out
+}
+
+// deletes tells whether an operator may delete an entity.
+func deletes(op Operator) bool {
+	switch op := op.(type) {
+	case *Update:
+		_, ok := op.Clause.(*ast.Delete)
+		return ok
+	case *Call:
+		return op.Procedure.Writes
+	}
+	for _, q := range Bodies(op) {
+		for ; q != nil; q = q.Next {
+			if slices.ContainsFunc(q.Branches, func(p *Pipeline) bool { return slices.ContainsFunc(p.Operators, deletes) }) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func updatedPaths(cl ast.Clause) []*ast.PathPattern {

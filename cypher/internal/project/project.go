@@ -273,8 +273,11 @@ func (c *Compiler) sortValue(o ast.SortItem, p *ast.Projection, out *Projection)
 }
 
 // sortedItem gives the place of the item of a projection that has the text of a key of
-// ORDER BY, -1 when none has.
+// ORDER BY, -1 when none has. The name of a column stands for that column, not for the variable that it hides.
 func (c *Compiler) sortedItem(o ast.SortItem, p *ast.Projection, out *Projection) int {
+	if v, ok := o.Expr.(*ast.Variable); ok && slices.Contains(out.Names, v.Name) {
+		return slices.Index(out.Names, v.Name)
+	}
 	text := o.Expr.At().Text(c.Source)
 	i := slices.IndexFunc(p.Items, func(item ast.ReturnItem) bool { return text != "" && item.Span.Text(c.Source) == text })
 	if i < 0 {
