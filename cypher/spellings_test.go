@@ -1,6 +1,7 @@
 package cypher_test
 
 import (
+	"strings"
 	"testing"
 
 	"graticule/cypher"
@@ -106,6 +107,18 @@ func TestWeightedRowsCountAsMany(t *testing.T) {
 		"MATCH (a:Client) SET a.w = 2 WITH a MATCH (a)-[:PAYS]->(b)-[:CHILD]->() RETURN sum(b.w)",
 	} {
 		d.agree(query)
+	}
+}
+
+func TestLongChainsAreCounted(t *testing.T) {
+	d := newClients(t)
+	const query = `MATCH (a)-[:PAYS]->(b) MATCH (b)-[:PAYS]->(c) MATCH (c)-[:PAYS]->(d) MATCH (d)-[:PAYS]->(e)
+		MATCH (e)-[:PAYS]->(f) MATCH (f)-[:PAYS]->(g) MATCH (g)-[:PAYS]->(h) RETURN count(*)`
+	if got := mustRun(t, d.fast, query); got != "38400" { // each of 300 clients pays two
+		t.Errorf("got %s", got)
+	}
+	if steps := plan(d.fast.explain(query)); strings.Contains(steps, "Expand") {
+		t.Errorf("it is enumerated: %s", steps)
 	}
 }
 

@@ -65,7 +65,7 @@ type Edge struct {
 
 // Limits that keep planning short.
 const (
-	RelsMax    = 6
+	RelsMax    = 10
 	unequalMax = 3
 	termsMax   = 128
 )
