@@ -5,7 +5,7 @@ RELEASED_COMMIT := $(firstword $(RELEASES))
 RELEASED_BINARY ?= build/graticule-$(RELEASED_COMMIT)
 CURRENT_BINARY = GRATICULE_CURRENT=$(abspath bin/graticule)
 
-.PHONY: upgrade-test bench-contention
+.PHONY: upgrade-test bench-contention bench-commits
 upgrade-test: build $(RELEASES:%=build/graticule-%) ## upgrade a cluster of each release under load
 	level=0; for release in $(RELEASES); do level=$$((level + 1)); \
 		GRATICULE_RELEASED=$(abspath build)/graticule-$$release GRATICULE_RELEASED_LEVEL=$$level $(CURRENT_BINARY) \
@@ -13,6 +13,9 @@ upgrade-test: build $(RELEASES:%=build/graticule-%) ## upgrade a cluster of each
 bench-contention: build $(RELEASED_BINARY) ## time bulk statements alone and beside a small writer
 	GRATICULE_RELEASED=$(abspath $(RELEASED_BINARY)) $(CURRENT_BINARY) \
 		go test -run '^$$' -bench Contention -benchtime 5x -timeout 30m ./e2e/upgrade
+bench-commits: build build/graticule-$(lastword $(RELEASES)) ## rates of small commits against the last release
+	GRATICULE_RELEASED=$(abspath build/graticule-$(lastword $(RELEASES))) $(CURRENT_BINARY) \
+		go test -run '^$$' -bench Commits -benchtime 15x -timeout 30m ./e2e/upgrade
 
 $(RELEASES:%=build/graticule-%): build/graticule-%:
 	rm -rf $@.src && mkdir -p $@.src
