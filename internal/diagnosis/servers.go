@@ -2,6 +2,7 @@ package diagnosis
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -299,7 +300,11 @@ func (f *findings) membership() {
 
 func (f *findings) gaps() {
 	for _, gap := range f.Gaps {
-		f.add(warning(incomplete, "Run this as a user with the admin role."), "could not read %s", gap)
+		remedy := "Run this as a user with the admin role."
+		if strings.Contains(gap, context.DeadlineExceeded.Error()) {
+			remedy = "The server is slow to answer. Try again, or give diagnose a longer --timeout."
+		}
+		f.add(warning(incomplete, remedy), "could not read %s", gap)
 	}
 	for _, s := range f.Servers {
 		switch absent := f.absence(s) != ""; {
