@@ -20,7 +20,7 @@ import (
 // as connects to a member as another user.
 func (c *cluster) as(scheme string, m *member, user, password string) neo4j.DriverWithContext {
 	c.t.Helper()
-	d, err := neo4j.NewDriverWithContext(scheme+"://"+m.cfg.Bolt.Listen, neo4j.BasicAuth(user, password, ""), func(c *neo4j.Config) { c.MaxTransactionRetryTime = 5 * time.Second })
+	d, err := newDriver(scheme+"://"+m.cfg.Bolt.Listen, neo4j.BasicAuth(user, password, ""), func(c *neo4j.Config) { c.MaxTransactionRetryTime = 5 * time.Second })
 	if err != nil {
 		c.t.Fatal(err)
 	}
@@ -60,7 +60,9 @@ func (c *cluster) value(d neo4j.DriverWithContext, query string, options ...neo4
 const forbidden = "Neo.ClientError.Security.Forbidden"
 
 func TestAliasesUsersAndRolesHoldOnEveryServer(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestAliasesUsersAndRolesHoldOnEveryServer) {
+		return
+	}
 	c := startCluster(t, "eu", "us", "ap", "eu")
 	admin := c.driver("neo4j", c.members[0])
 	system := neo4j.ExecuteQueryWithDatabase("system")
@@ -155,7 +157,9 @@ func (c *cluster) serverState(d neo4j.DriverWithContext, name string) (state str
 }
 
 func TestServersAreEmptiedDroppedAndReplaced(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestServersAreEmptiedDroppedAndReplaced) {
+		return
+	}
 	c := startCluster(t, "eu", "us", "ap")
 	first, second, third := c.members[0], c.members[1], c.members[2]
 	admin := c.driver("bolt", third)
@@ -258,7 +262,9 @@ func TestServersAreEmptiedDroppedAndReplaced(t *testing.T) {
 }
 
 func TestServersThatJoinAreEnabledAsTheClusterSays(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestServersThatJoinAreEnabledAsTheClusterSays) {
+		return
+	}
 	c := startCluster(t, "eu")
 	admin := c.driver("bolt", c.members[0])
 	join := func(name string, enabled bool) {
@@ -296,7 +302,9 @@ func TestServersThatJoinAreEnabledAsTheClusterSays(t *testing.T) {
 }
 
 func TestTopologyShrinksAndGrows(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestTopologyShrinksAndGrows) {
+		return
+	}
 	c := startCluster(t, "eu", "us", "ap")
 	admin := c.driver("neo4j", c.members[0])
 	c.run(admin, "UNWIND range(1, 300) AS i CREATE (:N {i: i})", nil)

@@ -102,7 +102,7 @@ func (s site) command(name string, args ...string) (string, error) {
 	cmd.SetArgs(args)
 	cmd.SetOut(&out)
 	cmd.SetErr(&out)
-	err := cmd.ExecuteContext(s.t.Context())
+	err := cmd.ExecuteContext(onClientMachine(s.t.Context()))
 	return out.String(), err
 }
 
@@ -116,7 +116,9 @@ func (s site) prints(want, name string, args ...string) string {
 }
 
 func TestMistakeIsUndoneFromTheArchive(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestMistakeIsUndoneFromTheArchive) {
+		return
+	}
 	s, dir := startSite(t, nil, "eu"), t.TempDir()
 	uri := "file://" + dir + "/orders"
 	s.do("system", "CREATE DATABASE orders OPTIONS {archiveURI: '%s/', archiveRetention: duration({days: 2})}", uri)
@@ -141,7 +143,7 @@ func TestMistakeIsUndoneFromTheArchive(t *testing.T) {
 	s.do("system", "CREATE ROLE makers")
 	s.do("system", "GRANT DATABASE MANAGEMENT ON DBMS TO makers")
 	s.do("system", "GRANT ROLE makers TO maker")
-	maker, err := neo4j.NewDriverWithContext("bolt://"+s.members[0].cfg.Bolt.Listen, neo4j.BasicAuth("maker", "a long password", ""))
+	maker, err := newDriver("bolt://"+s.members[0].cfg.Bolt.Listen, neo4j.BasicAuth("maker", "a long password", ""))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -177,7 +179,9 @@ func TestMistakeIsUndoneFromTheArchive(t *testing.T) {
 }
 
 func TestAnotherReplicaTakesTheArchiveOver(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestAnotherReplicaTakesTheArchiveOver) {
+		return
+	}
 	s := startSite(t, func(cfg *node.Config) { cfg.RaftLogBytes = 64 << 10 }, "eu", "eu")
 	dir := filepath.Join(t.TempDir(), "archive")
 	s.do("system", "ALTER DATABASE neo4j SET OPTION archiveURI 'file://%s'", dir)
@@ -212,7 +216,9 @@ func TestAnotherReplicaTakesTheArchiveOver(t *testing.T) {
 }
 
 func TestSwitchoverAndFailover(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestSwitchoverAndFailover) {
+		return
+	}
 	dir := t.TempDir()
 	secret, public, _ := backup.GenerateKey()
 	if err := os.WriteFile(dir+"/key", []byte(secret), 0o600); err != nil {
@@ -275,7 +281,9 @@ func TestSwitchoverAndFailover(t *testing.T) {
 }
 
 func TestClusterIsRebuiltFromArchives(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestClusterIsRebuiltFromArchives) {
+		return
+	}
 	old, fresh, dir := startSite(t, nil, "a"), startSite(t, nil, "b"), t.TempDir()
 	old.do("system", "CREATE DATABASE orders OPTIONS {archiveURI: 'file://%s/orders'} WAIT", dir)
 	old.do("system", "CREATE USER kept SET PASSWORD 'a long password'")

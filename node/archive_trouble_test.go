@@ -13,7 +13,9 @@ import (
 
 // The archives are at mount points, which stay as empty folders while their file system is away.
 func TestUnmountedArchiveIsAnOutage(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestUnmountedArchiveIsAnOutage) {
+		return
+	}
 	s, dir := startSite(t, nil, "eu"), t.TempDir()
 	const status = "CALL dbms.archive.status() YIELD error, restorable, gaps RETURN "
 	const failing, working = status + "error CONTAINS 'it had one'", status + "error IS NULL AND restorable AND gaps = []"
@@ -50,7 +52,9 @@ func TestUnmountedArchiveIsAnOutage(t *testing.T) {
 }
 
 func TestArchiveTellsThatItsSourceHasLeft(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestArchiveTellsThatItsSourceHasLeft) {
+		return
+	}
 	s, dir := startSite(t, nil, "eu"), t.TempDir()
 	const follow = "CREATE OR REPLACE REPLICA DATABASE follower OPTIONS {replicaConfig: {pullURI: 'file://%s/%s'}, " +
 		"archiveURI: 'file://%[1]s/own', txLogEnrichment: 'FULL'} WAIT"
@@ -91,7 +95,9 @@ func TestArchiveTellsThatItsSourceHasLeft(t *testing.T) {
 }
 
 func TestIdleArchiveGetsTheHashThatItLacks(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestIdleArchiveGetsTheHashThatItLacks) {
+		return
+	}
 	s, dir := startSite(t, nil, "eu"), t.TempDir()
 	s.do("system", "ALTER DATABASE neo4j SET OPTION archiveURI 'file://%s'", dir)
 	s.flush("neo4j")
@@ -110,7 +116,9 @@ func TestIdleArchiveGetsTheHashThatItLacks(t *testing.T) {
 
 // Drivers run most commands in explicit transactions, and a switchover may follow as soon as the commit returns.
 func TestReadOnlyInATransactionWaitsForTheArchive(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestReadOnlyInATransactionWaitsForTheArchive) {
+		return
+	}
 	s, dir := startSite(t, nil, "a"), t.TempDir()+"/orders"
 	s.do("system", "CREATE DATABASE orders OPTIONS {archiveURI: 'file://%s'} WAIT", dir)
 	s.flush("orders")

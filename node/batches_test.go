@@ -82,7 +82,9 @@ func TestContendedBatchesOfServersCommit(t *testing.T) {
 }
 
 func TestAQueryAfterNextSeesTheBatchesBeforeIt(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestAQueryAfterNextSeesTheBatchesBeforeIt) {
+		return
+	}
 	c := startCluster(t, "eu")
 	const batches = "UNWIND [1, 2] AS x CALL () { CREATE (:B) } IN TRANSACTIONS RETURN count(*) AS c NEXT "
 	rows, _, err := c.autoCommit(c.driver("bolt", c.members[0]), "CYPHER 25 "+batches+"MATCH (b:B) RETURN count(b)")

@@ -43,7 +43,7 @@ func TestCertificatesOfClients(t *testing.T) {
 		t.Errorf("HTTPS answers %v, %v", r, err)
 	}
 
-	plain, err := neo4j.NewDriverWithContext("bolt://"+m.cfg.Bolt.Listen, neo4j.BasicAuth("neo4j", testPassword, ""))
+	plain, err := newDriver("bolt://"+m.cfg.Bolt.Listen, neo4j.BasicAuth("neo4j", testPassword, ""))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -101,7 +101,7 @@ func TestChangeProcedures(t *testing.T) {
 	}
 	c.refusesChanges(d, "CALL db.cdc.query('nonsense')", "InvalidIdentifier", "52N26")
 
-	ann, err := neo4j.NewDriverWithContext("bolt://"+c.members[0].cfg.Bolt.Listen, neo4j.BasicAuth("ann", "a long password", ""))
+	ann, err := newDriver("bolt://"+c.members[0].cfg.Bolt.Listen, neo4j.BasicAuth("ann", "a long password", ""))
 	if err != nil {
 		t.Fatal(err)
 	}

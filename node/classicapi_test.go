@@ -16,7 +16,9 @@ func classicMasked(s string) string {
 
 // The answers were taken from Neo4j 5.26 but for where a comment says so.
 func TestClassicAPIAnswersAsNeo4jDoes(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestClassicAPIAnswersAsNeo4jDoes) {
+		return
+	}
 	c := startCluster(t, "north")
 	a := api{t, "http://" + c.members[0].cfg.HTTP.Listen}
 	expect := func(got apiAnswer, code int, want string) {

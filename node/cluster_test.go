@@ -102,7 +102,7 @@ func (c *cluster) restart() {
 
 func (c *cluster) start(m *member) {
 	c.t.Helper()
-	n, err := node.New(m.cfg)
+	n, err := node.New(onTestMachine(m.cfg))
 	if err != nil {
 		c.t.Fatal(err)
 	}
@@ -160,7 +160,7 @@ func eventually(t testing.TB, patience time.Duration, what string, yes func() bo
 // driver connects to a member; scheme is neo4j or bolt.
 func (c *cluster) driver(scheme string, m *member) neo4j.DriverWithContext {
 	c.t.Helper()
-	d, err := neo4j.NewDriverWithContext(scheme+"://"+m.cfg.Bolt.Listen, neo4j.BasicAuth("neo4j", testPassword, ""))
+	d, err := newDriver(scheme+"://"+m.cfg.Bolt.Listen, neo4j.BasicAuth("neo4j", testPassword, ""))
 	if err != nil {
 		c.t.Fatal(err)
 	}

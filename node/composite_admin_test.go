@@ -35,7 +35,9 @@ func (c *cluster) administer(d neo4j.DriverWithContext, steps ...adminStep) {
 }
 
 func TestCompositesAreAdministered(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestCompositesAreAdministered) {
+		return
+	}
 	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.MaxDatabases = 4 }, "eu")
 	admin := c.driver("bolt", c.members[0])
 	c.administer(admin, []adminStep{

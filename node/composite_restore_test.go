@@ -10,7 +10,9 @@ import (
 )
 
 func TestCompositesComeBackWithTheSystemBackup(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestCompositesComeBackWithTheSystemBackup) {
+		return
+	}
 	c := startCluster(t, "eu")
 	admin := c.driver("bolt", c.members[0])
 	c.userWith(admin, "restricted", "DENY CREATE COMPOSITE DATABASE ON DBMS")

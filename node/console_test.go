@@ -70,7 +70,9 @@ func TestUnsampledSlowAndFailedTransactionsAreFound(t *testing.T) {
 }
 
 func TestConsoleAPIRespectsPrivileges(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestConsoleAPIRespectsPrivileges) {
+		return
+	}
 	c := startCluster(t, "north")
 	admin := c.driver("bolt", c.members[0])
 	c.run(admin, "CREATE DATABASE vault WAIT", nil)

@@ -108,7 +108,9 @@ func awaitDamage(t *testing.T, m *member, rebuilt string) {
 }
 
 func TestDamageOnASingleServer(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestDamageOnASingleServer) {
+		return
+	}
 	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.RaftLogBytes, cfg.NoScrub = 32<<10, true }, "eu")
 	m := c.members[0]
 	folder := c.loadForDamage()(m)
@@ -148,7 +150,7 @@ func TestDamageOnASingleServer(t *testing.T) {
 	for range 2 {
 		c.start(m)
 		eventually(t, time.Minute, "the replica is quarantined", func() bool {
-			r, err := neo4j.NewDriverWithContext("bolt://"+m.cfg.Bolt.Listen, neo4j.BasicAuth("neo4j", testPassword, ""))
+			r, err := newDriver("bolt://"+m.cfg.Bolt.Listen, neo4j.BasicAuth("neo4j", testPassword, ""))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -171,7 +173,9 @@ func sound(file []byte) bool {
 }
 
 func TestDamageInACluster(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestDamageInACluster) {
+		return
+	}
 	c := startClusterWith(t, func(_ int, cfg *node.Config) {
 		cfg.RaftLogBytes, cfg.ScrubInterval, cfg.LeadersStay = 32<<10, 200*time.Millisecond, true
 	}, "eu", "us", "ap")

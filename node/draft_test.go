@@ -33,7 +33,9 @@ const (
 )
 
 func TestCommandsTakeEffectWithTheirTransaction(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestCommandsTakeEffectWithTheirTransaction) {
+		return
+	}
 	c := startCluster(t, "here")
 	d := c.driver("bolt", c.members[0])
 	script := []string{
@@ -72,7 +74,9 @@ func TestCommandsTakeEffectWithTheirTransaction(t *testing.T) {
 
 // WAIT can only be told after a commit: in Neo4j it makes one, of what came before too.
 func TestWaitCommits(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestWaitCommits) {
+		return
+	}
 	c := startCluster(t, "here")
 	d := c.driver("bolt", c.members[0])
 	tx := c.begin(d)
@@ -93,7 +97,9 @@ func TestWaitCommits(t *testing.T) {
 }
 
 func TestTransactionsThatMakeTheSameUser(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestTransactionsThatMakeTheSameUser) {
+		return
+	}
 	c := startCluster(t, "here")
 	d := c.driver("bolt", c.members[0])
 	const ada, bea = "CREATE USER ada SET PASSWORD 'whatever it is'", "CREATE USER bea SET PASSWORD 'whatever it is'"
@@ -159,7 +165,9 @@ func TestTransactionsOfManyAdministrators(t *testing.T) {
 
 // A commit finds the next leader of the system database, and is made once.
 func TestACommandOutlivesTheLeader(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestACommandOutlivesTheLeader) {
+		return
+	}
 	c := startCluster(t, "eu", "us", "ap")
 	any := c.driver("bolt", c.members[0])
 	leader := c.value(any, "SHOW DATABASE system YIELD address, writer WHERE writer RETURN address")
@@ -182,7 +190,9 @@ func TestACommandOutlivesTheLeader(t *testing.T) {
 
 // A transaction may stay open for long: others must not read the password it sets.
 func TestPasswordsAreNotShown(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestPasswordsAreNotShown) {
+		return
+	}
 	c := startCluster(t, "here")
 	d := c.driver("bolt", c.members[0])
 	for _, q := range []string{"CREATE USER ada SET PASSWORD 'secret word'", "CREATE USER ada SET AUTH 'native' {SET PASSWORD 'secret word'}", "ALTER USER neo4j SET PASSWORD 'secret word'", "ALTER CURRENT USER SET PASSWORD FROM '" + testPassword + "' TO 'secret word'"} {
@@ -202,7 +212,9 @@ func TestPasswordsAreNotShown(t *testing.T) {
 
 // The next read of a session must see what it wrote before a command.
 func TestACommandHandsTheBookmarkOn(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestACommandHandsTheBookmarkOn) {
+		return
+	}
 	c := startCluster(t, "here")
 	s := c.driver("bolt", c.members[0]).NewSession(t.Context(), neo4j.SessionConfig{})
 	defer s.Close(t.Context())

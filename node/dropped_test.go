@@ -8,7 +8,9 @@ import (
 )
 
 func TestATransactionEndsWhenItsDatabaseIsDropped(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestATransactionEndsWhenItsDatabaseIsDropped) {
+		return
+	}
 	c := startCluster(t, "here")
 	d := c.driver("bolt", c.members[0])
 	tx := c.begin(d)

@@ -73,7 +73,9 @@ func (s *twoShards) silentClients() map[string]func(timeout time.Duration) (resu
 }
 
 func TestSilentClientsLoseTheirLocks(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestSilentClientsLoseTheirLocks) {
+		return
+	}
 	s := startTwoShards(t)
 	// The next writer would wait for a minute if the lock stayed.
 	next := func(name string, resume func() error, want string) {
@@ -104,7 +106,9 @@ func TestSilentClientsLoseTheirLocks(t *testing.T) {
 }
 
 func TestReadOnlyIsAFence(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestReadOnlyIsAFence) {
+		return
+	}
 	s := startTwoShards(t)
 	for name, lock := range s.silentClients() {
 		resume := lock(time.Hour)
@@ -123,7 +127,9 @@ func TestReadOnlyIsAFence(t *testing.T) {
 
 // An update that waited for a lock commits before its first row, and a later timeout or termination cannot undo that.
 func TestACommittedUpdateOutlastsItsTermination(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestACommittedUpdateOutlastsItsTermination) {
+		return
+	}
 	s, ctx := startTwoShards(t), t.Context()
 	const update = "MATCH (h:Home) SET h.n = coalesce(h.n, 0) + 1 WITH h UNWIND range(1, 9) AS i RETURN i"
 	const listed = "SHOW TRANSACTIONS YIELD transactionId AS id, metaData, database WHERE metaData.late AND database = $database "

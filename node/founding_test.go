@@ -14,7 +14,9 @@ import (
 // A server that accepted to found a cluster with others, who then did so without it,
 // must not wait for them for ever.
 func TestAServerThatWasLeftOutOfTheFoundingJoins(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestAServerThatWasLeftOutOfTheFoundingJoins) {
+		return
+	}
 	c := startCluster(t, "eu", "eu")
 	late := &member{cfg: c.members[0].cfg}
 	late.cfg.Name, late.cfg.DataDir = "late", t.TempDir()

@@ -12,7 +12,9 @@ import (
 )
 
 func TestPlacementOptionsAndSelfHealing(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestPlacementOptionsAndSelfHealing) {
+		return
+	}
 	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.SelfHealingGracePeriod = 2 * time.Second }, "eu", "us", "ap", "eu")
 	d := c.driver("bolt", c.members[0])
 	rows := func(query string) string {

@@ -39,7 +39,9 @@ func query(t *testing.T, m *member, database, password, accept, body string) (in
 const plainJSON, typedJSON = "application/json", "application/vnd.neo4j.query"
 
 func TestQueriesOverHTTP(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestQueriesOverHTTP) {
+		return
+	}
 	c := startCluster(t, "north", "north")
 	primary, secondary := c.members[0], c.members[1]
 	code, out := query(t, primary, "neo4j", testPassword, plainJSON, `{"statement": "CREATE (n:Person {name: $name, age: $age, likes: $likes}) RETURN n.name AS name, n.age + 1 AS age, n.likes AS likes, 1.5 AS f, null AS nothing", "parameters": {"name": "Å \"q\"", "age": 9007199254740993, "likes": ["a", "b"]}, "includeCounters": true}`)
@@ -154,7 +156,9 @@ func TestMetricsTellOfCommitsAndLag(t *testing.T) {
 
 // What the HTTP port tells only users, and what may be opened.
 func TestWhoMayAskOverHTTP(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestWhoMayAskOverHTTP) {
+		return
+	}
 	metrics := freeport.Address(t, "tcp")
 	c := startClusterWith(t, func(i int, cfg *node.Config) {
 		cfg.OpenStatus = i == 0

@@ -11,7 +11,9 @@ import (
 )
 
 func TestBackgroundJobs(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestBackgroundJobs) {
+		return
+	}
 	c := startCluster(t, "eu")
 	admin := c.driver("bolt", c.members[0])
 	c.userWith(admin, "rita", "GRANT ACCESS ON DATABASE *", "GRANT MATCH {*} ON GRAPH *")

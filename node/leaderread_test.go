@@ -14,7 +14,9 @@ import (
 // What a leader has shown is not confirmed once it leads no more: another one may have
 // led, and committed something newer, when it was read.
 func TestReadsOfALostLeaderFail(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestReadsOfALostLeaderFail) {
+		return
+	}
 	c := startCluster(t, "north", "south", "west")
 	name := leaderOf(c)
 	var leader *member

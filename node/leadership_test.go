@@ -9,7 +9,9 @@ import (
 
 // The leader goes to a server with the tag that the settings name.
 func TestTheLeaderHasItsTag(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestTheLeaderHasItsTag) {
+		return
+	}
 	tags := func(c *node.Config, v string) error {
 		c.LeaderTags = map[string]string{"": "nobody", "neo4j": v}
 		return nil

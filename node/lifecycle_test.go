@@ -66,7 +66,9 @@ const (
 )
 
 func TestPrimariesAreDemotedWhileStoppedAndPromotedAgain(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestPrimariesAreDemotedWhileStoppedAndPromotedAgain) {
+		return
+	}
 	o := startOperated(t, 0, "eu", "us", "ap")
 	o.do("CREATE DATABASE orders TOPOLOGY 3 PRIMARIES WAIT")
 	o.add("orders", 1)
@@ -83,7 +85,9 @@ func TestPrimariesAreDemotedWhileStoppedAndPromotedAgain(t *testing.T) {
 }
 
 func TestAServerWithTheOnlyCopyStaysDeallocating(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestAServerWithTheOnlyCopyStaysDeallocating) {
+		return
+	}
 	o := startOperated(t, 0, "eu", "us", "ap")
 	o.do("ALTER DATABASE neo4j SET TOPOLOGY 1 PRIMARY SET OPTION allowedRegions ['eu']")
 	o.do("CREATE DATABASE orders TOPOLOGY 1 PRIMARY OPTIONS {allowedRegions: ['ap']} WAIT")
@@ -114,7 +118,9 @@ func TestAServerWithTheOnlyCopyStaysDeallocating(t *testing.T) {
 }
 
 func TestCommandsThatWouldCostTheQuorumAreRefused(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestCommandsThatWouldCostTheQuorumAreRefused) {
+		return
+	}
 	o := startOperated(t, 0, "eu", "us", "ap")
 	o.do("CREATE DATABASE orders TOPOLOGY 2 PRIMARIES OPTIONS {allowedRegions: ['eu', 'us']} WAIT")
 	o.members[1].stop()
@@ -128,7 +134,9 @@ func TestCommandsThatWouldCostTheQuorumAreRefused(t *testing.T) {
 
 // The stores are put back as a crash leaves them: one lacks the last commits, the other all.
 func TestRecoveryKeepsWhatIsOnlyInTheLog(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestRecoveryKeepsWhatIsOnlyInTheLog) {
+		return
+	}
 	o := startOperated(t, 0, "eu", "us", "ap")
 	survivor, lost, older := o.members[1], o.members[2], t.TempDir()
 	stores := map[string]string{}
@@ -172,7 +180,9 @@ func TestRecoveryKeepsWhatIsOnlyInTheLog(t *testing.T) {
 }
 
 func TestRecreatingARunningDatabaseLosesNoCommit(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestRecreatingARunningDatabaseLosesNoCommit) {
+		return
+	}
 	o := startOperated(t, 0, "eu", "us", "ap")
 	var acknowledged atomic.Int64
 	var done atomic.Bool
@@ -203,7 +213,9 @@ func TestRecreatingARunningDatabaseLosesNoCommit(t *testing.T) {
 }
 
 func TestADatabaseIsNotRecreatedInTheTransactionThatMakesIt(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestADatabaseIsNotRecreatedInTheTransactionThatMakesIt) {
+		return
+	}
 	o := startOperated(t, 0, "eu")
 	s := o.d.NewSession(t.Context(), neo4j.SessionConfig{DatabaseName: "system"})
 	defer func() { _ = s.Close(t.Context()) }()
@@ -225,7 +237,9 @@ func TestADatabaseIsNotRecreatedInTheTransactionThatMakesIt(t *testing.T) {
 }
 
 func TestHealingPassesOverAFullServer(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestHealingPassesOverAFullServer) {
+		return
+	}
 	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.SelfHealingGracePeriod = time.Second }, "eu", "us", "ap", "eu", "eu")
 	o, lost, full := operator{c, c.driver("bolt", c.members[0])}, c.members[3], c.members[4]
 	o.do("ALTER SERVER 'eu-4' SET OPTIONS {modeConstraint: 'SECONDARY', deniedDatabases: ['orders']}")
@@ -245,7 +259,9 @@ func TestHealingPassesOverAFullServer(t *testing.T) {
 }
 
 func TestAServerThatLeavesTheAllowedRegionsGivesUpItsReplicas(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestAServerThatLeavesTheAllowedRegionsGivesUpItsReplicas) {
+		return
+	}
 	o := startOperated(t, -1, "eu", "us", "ap")
 	moved := o.members[2]
 	o.do("CREATE DATABASE voter TOPOLOGY 3 PRIMARIES OPTIONS {allowedRegions: ['eu', 'us', 'ap']} WAIT")

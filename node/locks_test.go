@@ -9,7 +9,9 @@ import (
 )
 
 func TestLocksAreListed(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestLocksAreListed) {
+		return
+	}
 	c := startCluster(t, "eu")
 	d := c.driver("bolt", c.members[0])
 	c.run(d, "CREATE CONSTRAINT FOR (n:Card) REQUIRE n.pin IS UNIQUE", nil)

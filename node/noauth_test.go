@@ -13,7 +13,9 @@ import (
 
 // Without authentication a transaction has no user and no privileges to consult, and on system it has no graph.
 func TestNoProcedureOrListingPanicsWithoutAUser(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestNoProcedureOrListingPanicsWithoutAUser) {
+		return
+	}
 	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.NoAuth = true }, "eu")
 	d := c.driver("bolt", c.members[0])
 	c.run(d, "CREATE (:N)-[:R]->(:N)", nil)

@@ -196,7 +196,9 @@ func (c *cluster) awaitReadiness(m *member, want string) {
 }
 
 func TestFreeAndDroppedServersCannotChangeTheCatalog(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestFreeAndDroppedServersCannotChangeTheCatalog) {
+		return
+	}
 	c := startCluster(t, "eu")
 	m := c.joining("new")
 	c.start(m)

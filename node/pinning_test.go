@@ -15,7 +15,9 @@ import (
 )
 
 func TestPinnedSessionsRunOnSecondaries(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestPinnedSessionsRunOnSecondaries) {
+		return
+	}
 	c := startCluster(t, "north")
 	primary, plain, tagged := c.members[0], c.addServer("plain"), c.addServer("tagged", "analytics")
 	admin := c.driver("bolt", primary)
@@ -96,7 +98,9 @@ func TestPinnedSessionsRunOnSecondaries(t *testing.T) {
 }
 
 func TestServerRouterAppliesPolicies(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestServerRouterAppliesPolicies) {
+		return
+	}
 	policy, err := routing.ParsePolicy("tags(ssd); halt()")
 	if err != nil {
 		t.Fatal(err)

@@ -151,7 +151,9 @@ func TestServerWithoutAReplicaRoutes(t *testing.T) {
 // Every value, counter, plan, notification and error of the language arrives through a gateway as it does directly.
 // Without CASES_ALL=1 a sample is played.
 func TestCasesThroughAGateway(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestCasesThroughAGateway) {
+		return
+	}
 	files, err := cases.Find(filepath.Join("..", "cypher", "testdata", "cases"))
 	if err != nil {
 		t.Fatal(err)

@@ -12,7 +12,9 @@ import (
 )
 
 func TestACopyThatCannotBeOpened(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestACopyThatCannotBeOpened) {
+		return
+	}
 	c := startCluster(t, "eu")
 	d := c.driver("bolt", c.members[0])
 	c.run(d, "CREATE DATABASE orders WAIT", nil)

@@ -14,7 +14,9 @@ import (
 // Statements of auto-commit and explicit transactions are logged once, with what
 // they took and gave, and without passwords.
 func TestStatementsAreLogged(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestStatementsAreLogged) {
+		return
+	}
 	log := &journal{}
 	c := startClusterWith(t, func(_ int, cfg *node.Config) {
 		cfg.Logger, cfg.QueryLog = log.logger(), node.QueryLog{Enabled: true, Parameters: true}
@@ -55,7 +57,9 @@ func TestStatementsAreLogged(t *testing.T) {
 
 // The log of a slow statement tells what it waited for, and in which database.
 func TestTheLogTellsOfWaits(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestTheLogTellsOfWaits) {
+		return
+	}
 	log := &journal{}
 	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.Logger, cfg.QueryLog = log.logger(), node.QueryLog{Enabled: true} }, "here")
 	d := c.driver("bolt", c.members[0])
@@ -91,7 +95,9 @@ func TestTheLogTellsOfWaits(t *testing.T) {
 }
 
 func TestFastStatementsAreNotLogged(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestFastStatementsAreNotLogged) {
+		return
+	}
 	log := &journal{}
 	c := startClusterWith(t, func(_ int, cfg *node.Config) {
 		cfg.Logger, cfg.QueryLog = log.logger(), node.QueryLog{Enabled: true, Threshold: time.Hour}

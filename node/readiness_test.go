@@ -20,7 +20,9 @@ func probe(m *member, path string) int {
 }
 
 func TestQuorumProbeFollowsTheSystemLeader(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestQuorumProbeFollowsTheSystemLeader) {
+		return
+	}
 	c := startCluster(t, "eu", "us", "eu")
 	region := []*member{c.members[0], c.members[2]} // a voter and a secondary
 	await := func(want int) {
@@ -48,7 +50,9 @@ func TestQuorumProbeFollowsTheSystemLeader(t *testing.T) {
 }
 
 func TestADrainingServerFailsItsProbesAndServes(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestADrainingServerFailsItsProbesAndServes) {
+		return
+	}
 	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.DrainTime = 4 * time.Second }, "eu")
 	m := c.members[0]
 	driver := c.driver("bolt", m)

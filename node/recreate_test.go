@@ -41,7 +41,9 @@ func TestAReturningPrimaryCommitsNothingToAReplacedDatabase(t *testing.T) {
 }
 
 func TestARecreateKeepsWhatWasCommittedAfterItsHoldEnded(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestARecreateKeepsWhatWasCommittedAfterItsHoldEnded) {
+		return
+	}
 	o := startOperated(t, 0, "eu", "us", "ap")
 	holder := o.members[2]
 	o.do("CREATE DATABASE orders TOPOLOGY 1 PRIMARY OPTIONS {allowedRegions: ['ap']} WAIT")

@@ -151,7 +151,9 @@ func TestContendedExplicitTransactionsCommit(t *testing.T) {
 // A transaction whose copy was closed, because the database has moved, and which met a
 // newer commit elsewhere, is refused and does not wait for that commit to come here.
 func TestATransactionOnACopyThatLeftEnds(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestATransactionOnACopyThatLeftEnds) {
+		return
+	}
 	c := startCluster(t, "north", "south", "west")
 	leaderOf(c)
 	d := c.driver("neo4j", c.members[0])

@@ -42,7 +42,9 @@ func answersYes(t *testing.T, m *member, question string) bool {
 }
 
 func TestWritesThroughARestoredServerAreKept(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestWritesThroughARestoredServerAreKept) {
+		return
+	}
 	c := startCluster(t, "eu", "us", "ap")
 	m := c.members[2]
 	m.stop()
@@ -67,7 +69,9 @@ func TestWritesThroughARestoredServerAreKept(t *testing.T) {
 }
 
 func TestARestoredServerSaysWhyItElectsNoLeader(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestARestoredServerSaysWhyItElectsNoLeader) {
+		return
+	}
 	c := startCluster(t, "eu", "us", "ap")
 	eventually(t, time.Minute, "the first server remembers the others", func() bool {
 		text, _ := os.ReadFile(filepath.Join(c.members[0].cfg.DataDir, "generation"))
@@ -89,7 +93,9 @@ func TestARestoredServerSaysWhyItElectsNoLeader(t *testing.T) {
 }
 
 func TestACloneIsAClusterOfItsOwn(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestACloneIsAClusterOfItsOwn) {
+		return
+	}
 	original := startCluster(t, "eu", "us")
 	const info = "CALL dbms.info() YIELD id RETURN id"
 	id := original.value(original.driver("neo4j", original.members[0]), info)
@@ -135,7 +141,9 @@ func TestACloneIsAClusterOfItsOwn(t *testing.T) {
 }
 
 func TestAStalledPrimaryNeitherServesNorFeeds(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestAStalledPrimaryNeitherServesNorFeeds) {
+		return
+	}
 	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.Routing.MaxLag = 2 * time.Second }, "eu", "us", "ap", "ap")
 	stalled, secondary := c.members[2], c.members[3]
 	stalled.stop()

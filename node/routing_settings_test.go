@@ -73,7 +73,9 @@ func TestGatewayTransactionsAndRefusals(t *testing.T) {
 }
 
 func TestEachServerAppliesItsLagLimit(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestEachServerAppliesItsLagLimit) {
+		return
+	}
 	limits := []time.Duration{0, time.Nanosecond, time.Hour} // no feed is ever within the second one
 	c := startClusterWith(t, func(i int, cfg *node.Config) { cfg.Routing.MaxLag = limits[i] }, "north", "north", "north")
 	d := c.driver("bolt", c.members[0])

@@ -9,7 +9,9 @@ import (
 )
 
 func TestPrivilegesByPropertyValue(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestPrivilegesByPropertyValue) {
+		return
+	}
 	c := startCluster(t, "eu")
 	admin := c.driver("bolt", c.members[0])
 	c.userWith(admin, "rita")
@@ -62,7 +64,9 @@ func TestPrivilegesByPropertyValue(t *testing.T) {
 
 // Contended updates run in one transaction of the store, where what another client has created must not count as one's own.
 func TestRulesHoldInABatchOfContendedUpdates(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestRulesHoldInABatchOfContendedUpdates) {
+		return
+	}
 	c := startCluster(t, "eu")
 	admin := c.driver("bolt", c.members[0])
 	c.userWith(admin, "rita")

@@ -38,7 +38,7 @@ func TestSecurityLogAndQueryLog(t *testing.T) {
 	s.try(s.as("bolt", m, forger, "canary password"), "RETURN 1")
 	s.try(s.as("bolt", m, token, "canary password"), "RETURN 1")
 	s.try(s.as("bolt", m, "grace", gracePassword), "CREATE ROLE mine")
-	router, err := neo4j.NewDriverWithContext("neo4j://"+m.cfg.Bolt.Listen, neo4j.BearerAuth(s.token("bob")))
+	router, err := newDriver("neo4j://"+m.cfg.Bolt.Listen, neo4j.BearerAuth(s.token("bob")))
 	if err != nil {
 		t.Fatal(err)
 	}

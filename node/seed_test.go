@@ -38,7 +38,9 @@ func (c *cluster) backup(m *member, path, user, password string) (code int, body
 // A backup of any copy holds what was committed before, and a database that begins
 // with it has that on all copies, goes on from there and survives a restart.
 func TestADatabaseBeginsWithABackup(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestADatabaseBeginsWithABackup) {
+		return
+	}
 	c := startCluster(t, "eu", "us", "asia", "asia")
 	d := c.driver("neo4j", c.members[0])
 	system, copied := neo4j.ExecuteQueryWithDatabase("system"), neo4j.ExecuteQueryWithDatabase("copied")
@@ -113,7 +115,9 @@ func TestWhatIsNoBackupMakesNoDatabase(t *testing.T) {
 
 // A database whose only primary is gone for good begins anew with what is left.
 func TestADatabaseIsMadeAnewFromWhatIsLeft(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestADatabaseIsMadeAnewFromWhatIsLeft) {
+		return
+	}
 	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.ModeConstraint = "NONE" }, "eu", "us", "asia")
 	d := c.driver("bolt", c.members[0])
 	system, lone := neo4j.ExecuteQueryWithDatabase("system"), neo4j.ExecuteQueryWithDatabase("lone")

@@ -75,7 +75,7 @@ func (s *signOn) token(user string, groups ...string) string {
 }
 
 func (s *signOn) with(m *member, token neo4j.AuthToken) neo4j.DriverWithContext {
-	d, err := neo4j.NewDriverWithContext("bolt://"+m.cfg.Bolt.Listen, token)
+	d, err := newDriver("bolt://"+m.cfg.Bolt.Listen, token)
 	if err != nil {
 		s.t.Fatal(err)
 	}

@@ -54,7 +54,9 @@ func commitUnknownOperation(t *testing.T, dataDir, server, database string) {
 }
 
 func TestAnUndecodableEntryQuarantinesOneReplica(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestAnUndecodableEntryQuarantinesOneReplica) {
+		return
+	}
 	c := startCluster(t, "eu")
 	m := c.members[0]
 	d := c.driver("bolt", m)

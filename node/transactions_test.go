@@ -33,7 +33,9 @@ func (a api) expect(path, statement, want string) {
 }
 
 func TestImplicitTransactionsAndReadOnlyGateways(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestImplicitTransactionsAndReadOnlyGateways) {
+		return
+	}
 	c := startCluster(t, "north")
 	gateway := c.addServer("gateway")
 	const batches = "UNWIND [1, 2] AS i CALL (i) { CREATE (:T) } IN TRANSACTIONS OF 1 ROW"
@@ -96,7 +98,9 @@ func TestLimitsOfOneDatabase(t *testing.T) {
 }
 
 func TestRoutedImplicitTransactionsNameTheFormatLevel(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestRoutedImplicitTransactionsNameTheFormatLevel) {
+		return
+	}
 	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.MaxFormatLevel = 2 }, "north")
 	a := api{t, "http://" + c.addServer("gateway").cfg.HTTP.Listen}
 	a.expect(a.begin(`{"txType":"IMPLICIT"}`)+"/commit", "CREATE (:T)", "bookmarks")

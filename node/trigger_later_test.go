@@ -9,7 +9,9 @@ import (
 )
 
 func TestPendingTriggersFollowAMovedDatabase(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestPendingTriggersFollowAMovedDatabase) {
+		return
+	}
 	s := startTwoShards(t)
 	s.on("here", "CREATE (:Gate {n: 0})")
 	s.on("here", `CALL apoc.trigger.add('audit', 'UNWIND $assignedLabels.Kept AS n MATCH (g:Gate) SET g.n = g.n + n.amount
@@ -38,7 +40,9 @@ func TestPendingTriggersFollowAMovedDatabase(t *testing.T) {
 }
 
 func TestTriggersKeepTheirLanguageAndSeeDeletedEnds(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestTriggersKeepTheirLanguageAndSeeDeletedEnds) {
+		return
+	}
 	c := startWithTriggers(t, "eu")
 	c.run(c.admin, "CREATE (:Defaults {currency: 'EUR'})", nil)
 	c.install("five", "before", "UNWIND $createdNodes AS n MATCH (d:Defaults) SET n += d")

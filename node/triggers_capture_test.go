@@ -3,7 +3,9 @@ package node_test
 import "testing"
 
 func TestWritesOfTriggersAreCaptured(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestWritesOfTriggersAreCaptured) {
+		return
+	}
 	c := startWithTriggers(t, "eu")
 	c.system("ALTER DATABASE neo4j SET OPTION txLogEnrichment 'FULL'", nil)
 	const orders = "UNWIND $createdNodes AS n WITH n WHERE n:Order "

@@ -66,7 +66,9 @@ func TestTriggersAcrossRoutingAndFailover(t *testing.T) {
 }
 
 func TestTriggersAndCaptureOutlastRestores(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestTriggersAndCaptureOutlastRestores) {
+		return
+	}
 	folder := t.TempDir()
 	cluster := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.Triggers, cfg.ImportDir = true, folder }, "eu")
 	m := cluster.members[0]

@@ -66,7 +66,9 @@ func (c triggerTest) fails(database, query, want string) {
 }
 
 func TestTriggerProcedures(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestTriggerProcedures) {
+		return
+	}
 	c := startWithTriggers(t, "eu")
 	for _, step := range [][3]string{
 		{"system", "install('neo4j', 'b', 'RETURN 1', {phase: 'after'}, {params: {x: 1}})", "[[b RETURN 1 map[phase:after] map[x:1] true false]]"},
@@ -129,7 +131,9 @@ func TestTriggerProcedures(t *testing.T) {
 
 // The expected values are those of APOC 5.26.
 func TestTriggerParameters(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestTriggerParameters) {
+		return
+	}
 	c := startWithTriggers(t, "eu")
 	entries := func(name string) string {
 		return fmt.Sprintf("[k IN keys($%[1]s) | [e IN $%[1]s[k] | [e.key, size(keys(e)), e.old, e.new]][0]]", name)
@@ -177,7 +181,9 @@ func TestTriggerParameters(t *testing.T) {
 }
 
 func TestTriggerFailuresAndDepth(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestTriggerFailuresAndDepth) {
+		return
+	}
 	c := startWithTriggers(t, "eu")
 	const logs = "MATCH (l:Log) RETURN l.by, count(*) ORDER BY l.by"
 	c.install("undone", "rollback", "CREATE (:Log {by: $trigger})")
@@ -206,7 +212,9 @@ func TestTriggerFailuresAndDepth(t *testing.T) {
 }
 
 func TestTriggersRunOnceOnEveryServer(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestTriggersRunOnceOnEveryServer) {
+		return
+	}
 	c := startWithTriggers(t, "eu", "us", "ap", "eu")
 	c.run(c.admin, "CREATE (:Sum {before: 0, after: 0, afterAsync: 0}), (:Hot {n: 0})", nil)
 	open := c.begin(c.driver("bolt", c.members[1]))
@@ -249,7 +257,9 @@ func TestTriggersRunOnceOnEveryServer(t *testing.T) {
 }
 
 func TestTriggersNeedTheSetting(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestTriggersNeedTheSetting) {
+		return
+	}
 	cluster := startCluster(t, "eu")
 	c := triggerTest{cluster, t, cluster.driver("bolt", cluster.members[0])}
 	c.fails("system", "CALL apoc.trigger.install('neo4j', 'a', 'RETURN 1', {})", "apoc.trigger.enabled=true")

@@ -21,7 +21,9 @@ import (
 const clusterLevelQuery = "CALL dbms.cluster.formatLevel() YIELD clusterLevel RETURN DISTINCT clusterLevel"
 
 func TestIdempotencyKeysArePerUserOnceTheFormatLevelRises(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestIdempotencyKeysArePerUserOnceTheFormatLevelRises) {
+		return
+	}
 	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.MaxFormatLevel = 1 }, "eu", "eu")
 	c.members[0].cfg.MaxFormatLevel = 0 // only now: it may bootstrap before it has seen the other server
 	c.restart()
@@ -57,7 +59,9 @@ func TestIdempotencyKeysArePerUserOnceTheFormatLevelRises(t *testing.T) {
 }
 
 func TestConsistencyCheckFindsADivergedReplica(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestConsistencyCheckFindsADivergedReplica) {
+		return
+	}
 	// From level 4 on, a replica that has skipped an entry is quarantined before any check can name it.
 	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.MaxFormatLevel = 3 }, "eu", "eu", "eu")
 	d := c.driver("bolt", c.members[1])
@@ -114,7 +118,9 @@ func TestConsistencyCheckFindsADivergedReplica(t *testing.T) {
 }
 
 func TestARepeatedIdempotencyKeyIsReported(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestARepeatedIdempotencyKeyIsReported) {
+		return
+	}
 	c := startCluster(t, "eu")
 	session := c.driver("bolt", c.members[0]).NewSession(t.Context(), neo4j.SessionConfig{})
 	defer func() { _ = session.Close(t.Context()) }()

@@ -112,7 +112,7 @@ func TestTablesNameALeaderThatOnlyOthersReach(t *testing.T) {
 	c.run(c.driver("neo4j", leader), "CREATE (:X)", nil)
 	w.set(leader, other, true)
 	for _, uri := range []string{"neo4j://" + other.cfg.Bolt.Listen, "neo4j://" + other.cfg.Bolt.Listen + "?region=" + other.cfg.Region} {
-		d, err := neo4j.NewDriverWithContext(uri, neo4j.BasicAuth("neo4j", testPassword, ""))
+		d, err := newDriver(uri, neo4j.BasicAuth("neo4j", testPassword, ""))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -43,7 +43,7 @@ var failureLine = regexp.MustCompile(`(?s)SIMULATION FAILED (\S+): (.*)`)
 
 // playInChild runs a schedule in a process of its own, on one core.
 func playInChild(s schedule) (v verdict) {
-	dir, err := os.MkdirTemp(memoryFolder(), "graticule-sim-")
+	dir, err := os.MkdirTemp(simhost.MemoryFolder(), "graticule-sim-")
 	if err != nil {
 		return verdict{kind: "simulator", message: err.Error()}
 	}
@@ -69,15 +69,6 @@ func playInChild(s schedule) (v verdict) {
 		v.kind, v.message = "panic", fmt.Sprintf("%v\n%s", err, out)
 	}
 	return v
-}
-
-// memoryFolder returns a folder where a sync costs nothing, or "" for the usual one.
-func memoryFolder() string {
-	var fs syscall.Statfs_t
-	if syscall.Statfs("/dev/shm", &fs) == nil && fs.Bavail*uint64(fs.Bsize) > 1<<30 {
-		return "/dev/shm"
-	}
-	return ""
 }
 
 // TestChild is the main function of playInChild's process.
