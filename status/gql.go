@@ -38,6 +38,7 @@ var conditions = map[string]string{
 	"22N25": "data exception - invalid temporal arguments",
 	"22N28": "data exception - overflow error",
 	"22NBG": "data exception - invalid vector coordinates",
+	"22NCG": "data exception - wrong index type",
 	"42I53": "syntax error or access rule violation - unsupported coordinate type",
 	"42I65": "syntax error or access rule violation - invalid pattern character",
 	"42I68": "syntax error or access rule violation - mismatched pattern",

@@ -285,11 +285,14 @@ func concluding(cl ast.Node, source string, version int) string {
 
 // match appends the stages of a Match.
 func (c *compiler) match(ch *chain, m *logical.Match) *match.Pattern {
-	if m.Search != nil {
-		c.add(ch, "NodeIndexSeek", m, c.search(m.Search))
+	before := c.Scope.Clone()
+	var search vectorSearch
+	if m.Search != nil && m.Optional { // it yields one row of nulls if no hit fits, so it sees all hits of a row
+		search = c.search(m)
+	} else if m.Search != nil {
+		c.add(ch, "NodeIndexSeek", m, flat(c.search(m)))
 	}
 	c.reads = true
-	before := c.Scope.Clone()
 	c.Repeatable = m.Repeatable
 	p := c.Pattern(m.Parts, m.Where)
 	p.Require(m.Demand, c.Scope.Slots)
@@ -308,7 +311,7 @@ func (c *compiler) match(ch *chain, m *logical.Match) *match.Pattern {
 		name = "Optional"
 	}
 	c.add(ch, name, m, func(r *eval.Run, next eval.Sink, enough *eval.Enough) eval.Sink {
-		s := &matchSink{r: r, p: p, next: next, enough: enough, optional: optional, fresh: fresh}
+		s := &matchSink{r: r, p: p, next: next, enough: enough, optional: optional, fresh: fresh, search: search}
 		if len(p.Lists) == 0 {
 			s.link()
 		}
@@ -362,6 +365,7 @@ type matchSink struct {
 	late     []*match.LateJoin
 	several  *teamwork // nil: rows are made on one core
 	enough   *eval.Enough
+	search   vectorSearch // of an OPTIONAL MATCH; else nil
 }
 
 func (s *matchSink) Push(f eval.Frame) error {
@@ -375,7 +379,13 @@ func (s *matchSink) Push(f eval.Frame) error {
 		}
 	}
 	s.found = false
-	if err := s.run(f); err != nil || s.found || !s.optional {
+	var err error
+	if s.search != nil {
+		err = s.search(s.r, f, func() error { return s.run(f) })
+	} else {
+		err = s.run(f)
+	}
+	if err != nil || s.found || !s.optional {
 		return err
 	}
 	for _, slot := range s.fresh {

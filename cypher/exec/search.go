@@ -1,21 +1,39 @@
 package exec
 
 import (
+	"context"
+	"fmt"
 	"slices"
+	"strings"
 
 	"graticule/cypher/ast"
 	"graticule/cypher/fn"
 	"graticule/cypher/internal/eval"
+	"graticule/cypher/internal/logical"
 	"graticule/graph"
 	"graticule/internal/nearest"
 	"graticule/status"
 )
 
+// A vectorSearch binds the variable and the score of a SEARCH in f, and calls emit, for each hit.
+type vectorSearch = func(r *eval.Run, f eval.Frame, emit func() error) error
+
 // search compiles SEARCH: for each row the nearest entities of a vector index,
-// which the pattern of its MATCH then has to fit.
-func (c *compiler) search(s *ast.Search) stage {
+// which the pattern of its MATCH then has to fit. A variable that is bound already keeps its value, and its row is
+// kept if that is among the nearest.
+func (c *compiler) search(m *logical.Match) vectorSearch {
+	s := m.Search
 	query, limit := c.Expr(s.For), c.Expr(s.Limit)
-	slot := c.Bind(s.Variable.Value, eval.NodeVar)
+	slot, bound := c.Scope.Slots[s.Variable.Value]
+	kind := c.Scope.Kinds[s.Variable.Value]
+	if declared, ok := elementKind(m, s.Variable.Value); ok {
+		kind = declared
+	} else if !bound {
+		kind = eval.NodeVar
+	}
+	if !bound {
+		slot = c.Bind(s.Variable.Value, kind)
+	}
 	score := -1
 	if s.Score != nil {
 		score = c.Bind(s.Score.Value, eval.AnyVar)
@@ -25,12 +43,15 @@ func (c *compiler) search(s *ast.Search) stage {
 		where = c.Boolean(s.Where)
 	}
 	name := s.Index.Value
-	return flat(func(r *eval.Run, f eval.Frame, emit func() error) error {
+	return func(r *eval.Run, f eval.Frame, emit func() error) error {
 		indexes := r.Graph.Indexes()
 		at := slices.IndexFunc(indexes, func(x graph.Index) bool { return x.Name == name })
 		if at < 0 {
 			e := status.New(status.IndexNotFound, "22N69", "22N69: The index '%s' does not exist.", name)
 			return e.Explained("The index '" + name + "' does not exist.")
+		}
+		if err := checkSearchable(indexes[at], kind); err != nil {
+			return err
 		}
 		v, err := query(r, f)
 		if err != nil {
@@ -61,12 +82,17 @@ func (c *compiler) search(s *ast.Search) stage {
 				return passes.IsTrue(), err
 			}
 		}
+		given := f[slot]
 		hits, err := nearest.Search(r.Ctx, r.Graph, indexes[at].ID, vector, int(k), filter)
-		if err != nil {
+		if f[slot] = given; err != nil {
 			return err
 		}
 		for _, h := range hits {
-			f[slot] = ref(h.ID)
+			if !bound {
+				f[slot] = ref(h.ID)
+			} else if !graph.Equal(given, ref(h.ID)).IsTrue() {
+				continue
+			}
 			if score >= 0 {
 				f[score] = graph.Float(h.Score)
 			}
@@ -75,7 +101,50 @@ func (c *compiler) search(s *ast.Search) stage {
 			}
 		}
 		return nil
-	})
+	}
+}
+
+// elementKind returns whether a variable names a node or a relationship of a pattern.
+func elementKind(m *logical.Match, name string) (kind eval.VarKind, ok bool) {
+	for _, part := range m.Parts {
+		for _, element := range part.Elements {
+			switch e := element.(type) {
+			case *ast.NodePattern:
+				if e.Variable != nil && e.Variable.Value == name {
+					return eval.NodeVar, true
+				}
+			case *ast.RelPattern:
+				if e.Variable != nil && e.Variable.Value == name {
+					return eval.RelVar, true
+				}
+			}
+		}
+	}
+	return eval.AnyVar, false
+}
+
+// checkSearchable refuses an index that is no vector index, or that is on other entities than a variable stands for.
+func checkSearchable(x graph.Index, kind eval.VarKind) error {
+	wrong := func(wanted, is string) error {
+		text := fmt.Sprintf("Expected the index `%s` to be a %s index but was a %s index.", x.Name, wanted, is)
+		return status.New(status.TypeError, "22NCG", "22NCG: %s", text).Explained(text)
+	}
+	switch {
+	case x.Type != graph.IndexVector:
+		return wrong("vector", strings.ToLower(string(x.Type)))
+	case x.Relationship && kind == eval.NodeVar:
+		return wrong("node", "relationship")
+	case !x.Relationship && kind == eval.RelVar:
+		return wrong("relationship", "node")
+	}
+	return nil
+}
+
+// SearchVectorWhere lets the store apply the filter of a worker's search.
+func (m *morsels) SearchVectorWhere(
+	ctx context.Context, index graph.IndexID, query []float32, k int, filter nearest.Filter,
+) ([]graph.Hit, error) {
+	return nearest.Search(ctx, m.Graph, index, query, k, filter)
 }
 
 // dimensionsOf gives the size of the vectors in an index; 0 when it is not set.
