@@ -119,7 +119,7 @@ func generalSettings() []setting {
 		{"server.bolt.max_message_size", "256m", "Largest Bolt message that a client may send, from 1m to 1g.", kind{valid: aSize, read: boltMessageSize}},
 		{"dbms.memory.transaction.total.max", "0", "Most memory all transactions may use together; 0 means a share of the machine.", size(func(c *node.Config) *int64 { return &c.Memory.Total })},
 		{"server.memory.heap.max_size", "0", "Memory besides the page cache. Transactions may use 70 % of it together when dbms.memory.transaction.total.max is not set; 0 means a share of the machine.", size(func(c *node.Config) *int64 { return &c.Memory.Heap })},
-		{"server.cypher.parallel.worker_limit", "-1", "Workers of all parallel reads together; 0 means one per core, a negative value that many fewer, and 1 no parallelism.", kind{valid: aNumber, read: workers}},
+		{"server.cypher.parallel.worker_limit", "-1", "Workers of all parallel reads together; 0 means one per core, a negative value that many fewer, and 1 no parallelism. If it is not set, reads on secondaries use all cores.", kind{valid: aNumber, read: workers}},
 		{"gds.memory.max", "0", "Most memory for projected graphs and analytics jobs; 0 means 40% of what the process may use.", size(func(c *node.Config) *int64 { return &c.Analytics.Memory })},
 		{"gds.threads.max", "0", "Most threads of all analytics jobs; 0 means all processors, less one if there are more than two.", atLeast(0, func(c *node.Config) *int { return &c.Analytics.Threads })},
 		{"gds.write.batch_size", "1000", "Nodes or relationships in one transaction of an analytics write-back.", atLeast(1, func(c *node.Config) *int { return &c.Analytics.WriteBatch })},
