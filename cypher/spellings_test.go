@@ -58,6 +58,7 @@ func TestNoSpellingMakesAProduct(t *testing.T) {
 		"UNWIND [1, 7] AS k MATCH (a)-[:PAYS]->(b) MATCH (c)-[:TO]->(d) WHERE [a.id, b.id] = [c.no, d.id + k] RETURN k, count(*)",
 		"MATCH (a)-[:PAYS]->(b), (c)-[:TO]->(d) WHERE a.none + b.id = c.none + d.id RETURN count(*)",
 		"MATCH (a:Client), (b:Bill) WITH a.id + b.no AS x ORDER BY x RETURN x LIMIT 0",
+		"MATCH p = (:Client {id: 1})-[:PAYS*1..14]->(b) WITH * WHERE none(e IN relationships(p) WHERE e.n < 0) RETURN count(DISTINCT b)",
 		"MATCH (c:Client) OPTIONAL MATCH (b:Bill) WHERE toLower(b.mail) = c.mail + '0' RETURN count(b), count(*)",
 		"MATCH (c:Client) WHERE NOT EXISTS { MATCH (b:Bill) WHERE b.no = c.id * 2 } SET c.odd = true RETURN count(*)",
 		"MATCH (c:Client) CALL (c) { MATCH (b:Bill {no: c.id}) RETURN count(b) AS n } RETURN sum(n)",

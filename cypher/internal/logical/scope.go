@@ -166,6 +166,14 @@ func (s Scope) KindOf(e ast.Expr) Kind {
 
 // elementKind returns what is known of the elements of a list.
 func (s Scope) elementKind(list ast.Expr) Kind {
+	if call, ok := list.(*ast.Call); ok && len(call.Args) == 1 && s.KindOf(call.Args[0]) == Path {
+		switch FunctionName(call) {
+		case "nodes":
+			return Node
+		case "relationships":
+			return Relationship
+		}
+	}
 	if s.KindOf(list) == Value {
 		return Value
 	}
@@ -216,14 +224,15 @@ func (st *Statement) After(op Operator, s Scope) Scope {
 	return s
 }
 
-// withoutEntities forgets which variables are nodes and relationships. Reading one that was deleted fails, so no pass may
-// take their properties and labels for safe.
+// withoutEntities forgets which variables are nodes, relationships and paths. Reading a deleted entity fails, so no pass
+// may take their properties and labels for safe.
 func (s Scope) withoutEntities() (out Scope) {
-	if !slices.ContainsFunc(s.Variables(), func(v Variable) bool { return v.Kind.IsEntity() }) {
+	known := func(v Variable) bool { return v.Kind.IsEntity() || v.Kind == Path }
+	if !slices.ContainsFunc(s.Variables(), known) {
 		return s
 	}
 	for _, v := range s.Variables() {
-		if v.Kind.IsEntity() {
+		if known(v) {
 			v.Kind = Any
 		}
 		out = out.with(v)
