@@ -25,12 +25,13 @@ func (s *state) ownHistory() history.History {
 }
 
 // SourceHistory identifies the log that a standby mirrors, up to Mode.Source.
-func (s *Store) SourceHistory() history.History {
-	st := s.state.Load()
-	if st.source.Index != st.mode.Source.Index {
-		return history.At(st.mode.Source.Index, 0, 0)
+func (s *Store) SourceHistory() history.History { return s.state.Load().sourceHistory() }
+
+func (s *state) sourceHistory() history.History {
+	if s.source.Index != s.mode.Source.Index {
+		return history.At(s.mode.Source.Index, 0, 0)
 	}
-	return st.source
+	return s.source
 }
 
 // DivergedError stops a store that was given an entry or a checkpoint of another history. The store is unchanged.
@@ -44,7 +45,7 @@ func (s *state) followSource(e replication.Entry) error {
 	if !s.history.Tracked() && !s.source.Tracked() {
 		return nil
 	}
-	next, err := s.source.Next(e)
+	next, err := s.sourceHistory().Next(e)
 	if err == nil {
 		s.source, s.source.Digest = next, history.DigestOf(e.Data)
 	}

@@ -80,6 +80,46 @@ func TestStoreTakesNothingOfAnotherHistory(t *testing.T) {
 	}
 }
 
+// A standby that is created below level 4 stores no history, and joins that of its source once its own log is tagged.
+func TestStandbyFromBelowLevel4JoinsItsSource(t *testing.T) {
+	t.Parallel()
+	source, seed := openStrict(t, t.TempDir()), filepath.Join(t.TempDir(), "seed")
+	mark := func(term uint64) replication.Entry {
+		e, _ := applyTagged(t, source, replication.KindMark, term, []byte("mark"))
+		return e
+	}
+	mark(1)
+	if _, err := source.Checkpoint(seed); err != nil {
+		t.Fatal(err)
+	}
+	if err := FoundStandbyAt(seed, 2, replication.Level3); err != nil {
+		t.Fatal(err)
+	}
+	standby := openStrict(t, seed)
+	old := replication.Envelope{Kind: replication.KindMirror, Term: 1, Payload: AppendMirror(nil, 1, mark(2))}
+	results, err := standby.Apply([]replication.Entry{{Term: 1, Index: standby.Applied().Index + 1, Data: old.Append(nil)}})
+	if err != nil || results[0].Err != nil {
+		t.Fatal(results, err)
+	}
+	if st := standby.state.Load(); len(st.appendHistories(nil)) > 0 {
+		t.Errorf("below level 4 it stores %+v", st.source)
+	}
+	for _, term := range []uint64{2, 2, 3} {
+		e := mark(term)
+		if _, err := applyTagged(t, standby, replication.KindMirror, 1, AppendMirror(nil, e.Index-1, e)); err != nil {
+			t.Fatalf("transaction %d: %v", e.Index, err)
+		}
+		if c := history.Compare(standby.SourceHistory(), source.History()); c.Relation != history.Same {
+			t.Fatalf("transaction %d: %+v", e.Index, c)
+		}
+	}
+	foreign := replication.Envelope{Kind: replication.KindMark, Term: 3, History: 7}
+	next := AppendMirror(nil, 5, replication.Entry{Term: 3, Index: 6, Data: foreign.Append(nil)})
+	if _, err := applyTagged(t, standby, replication.KindMirror, 1, next); !errors.Is(err, history.ErrDiverged) {
+		t.Errorf("an entry of another history gives %v", err)
+	}
+}
+
 func TestCommitsOfTheFutureAgeAsTheyAreWatched(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var seen sightings

@@ -155,9 +155,16 @@ func (r *reader) mode() (m Mode) {
 // FoundStandby is Found for a database that mirrors the log which the checkpoint comes from. It keeps the ids of past
 // commits, by which duplicates in that log are known, and therefore the index too: theirs must not lie in the future.
 func FoundStandby(dir string, incarnation uint64) error {
+	return FoundStandbyAt(dir, incarnation, replication.SupportedLevel())
+}
+
+// FoundStandbyAt is FoundStandby in a cluster at a format level. Below level 4 it stores no history of the source.
+func FoundStandbyAt(dir string, incarnation uint64, level replication.FormatLevel) error {
 	return found(dir, func(st *state) {
 		st.mode = Mode{Mirroring: true, Source: SourcePosition{Index: st.position.Index, Time: st.time, Seal: st.mode.Seal}}
-		st.source, st.history = st.history, history.History{}
+		if st.source, st.history = st.history, (history.History{}); level < replication.Level4 {
+			st.source = history.History{}
+		}
 		index := max(st.position.Index, 1)
 		st.position = replication.Founding(incarnation)
 		st.position.Index = index

@@ -30,10 +30,14 @@ type Comparison struct {
 // Compare tells how own stands to other.
 func Compare(own, other History) Comparison {
 	c := Comparison{Relation: Unknown, At: min(own.Index, other.Index) + 1, ownEnd: own.Index, otherEnd: other.Index}
-	if i, j, ok := newestShared(own, other); ok {
+	i, j, related := newestShared(own, other)
+	if related {
 		a, b := own.endOf(i), other.endOf(j)
-		shared := min(a.commits, b.commits)
-		c.Exact, c.Own, c.Other = true, own.commits-shared, other.commits-shared
+		// A history that was joined midway counts from there, and may lack the start of its first epoch.
+		if x, y := own.epoch(i), other.epoch(j); x.index == y.index {
+			shared := min(a.commits-x.commits, b.commits-y.commits)
+			c.Exact, c.Own, c.Other = true, own.commits-x.commits-shared, other.commits-y.commits-shared
+		}
 		if a.contradicts(b) || b.contradicts(a) {
 			c.Relation, c.At = Diverged, min(a.written, b.written)+1
 			return c
@@ -47,9 +51,9 @@ func Compare(own, other History) Comparison {
 		c.Relation, c.At = Diverged, c.At-1
 	case own.Index == other.Index:
 		c.Relation = Same
-	case own.Index == 0, c.Exact && own.Index < other.Index:
+	case own.Index == 0, related && own.Index < other.Index:
 		c.Relation = Ancestor
-	case other.Index == 0, c.Exact:
+	case other.Index == 0, related:
 		c.Relation = Descendant
 	}
 	return c
@@ -58,7 +62,7 @@ func Compare(own, other History) Comparison {
 func newestShared(a, b History) (i, j int, ok bool) {
 	for i, j = a.count()-1, b.count()-1; i >= 0 && j >= 0; {
 		switch x, y := a.epoch(i), b.epoch(j); {
-		case x == y:
+		case x.id == y.id && x.term == y.term:
 			return i, j, true
 		case x.term > y.term:
 			i--

@@ -111,7 +111,8 @@ func (h History) Next(e replication.Entry) (History, error) {
 	if err != nil || env.Term != e.Term || env.History == 0 { // it has no effect, or nothing tracks it
 		return next, nil //nolint:nilerr // whoever applies the entry judges its bytes
 	}
-	if env.History != h.Tag(e.Term, uint32(env.History)) || e.Term < h.Term {
+	joins := h.partial && !h.Tracked() // the epochs so far are not known, so any tag may follow
+	if !joins && env.History != h.Tag(e.Term, uint32(env.History)) || e.Term < h.Term {
 		return h, fmt.Errorf("%w: transaction %d continues another history", ErrDiverged, e.Index)
 	}
 	if last := h.count() - 1; last < 0 || h.epoch(last).term != e.Term {

@@ -123,6 +123,29 @@ func TestForks(t *testing.T) {
 	}
 }
 
+// A standby that was created below format level 4 knows only an index of its source's log.
+func TestJoiningALogMidway(t *testing.T) {
+	l := newLog().lead("a", 3, 1).lead("b", 3, 1).lead("c", 3, 1)
+	fork := l.copyUpTo(10).lead("d", 3, 1)
+	for from := 1; from < 10; from++ {
+		h := At(uint64(from), 0, 0)
+		for _, e := range l.entries[from:] {
+			var err error
+			if h, err = h.Next(e); err != nil {
+				t.Fatalf("from %d: %v", from, err)
+			}
+			for _, source := range l.states {
+				if c := Compare(h, source); c.Relation == Diverged {
+					t.Fatalf("from %d, at %d against %d: %+v", from, h.Index, source.Index, c)
+				}
+			}
+		}
+		if c := Compare(h, fork.end()); c.Relation != Diverged || c.Own != 2 || c.Other != 3 {
+			t.Errorf("from %d against a fork: %+v", from, c)
+		}
+	}
+}
+
 func TestFormatIsPinned(t *testing.T) {
 	l := newLog().lead("a", 2, 1).lead("b", 2, 1)
 	text, err := json.Marshal(l.end())

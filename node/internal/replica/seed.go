@@ -146,7 +146,7 @@ func (n *Set) stage(ctx context.Context, database string, s Seed) (result *archi
 		err = checkSeedLevel(dir, n.FormatLevel())
 	}
 	if err == nil && s.Standby {
-		err = graphstore.FoundStandby(dir, s.Incarnation)
+		err = graphstore.FoundStandbyAt(dir, s.Incarnation, n.FormatLevel())
 	} else if err == nil && n.FormatLevel() >= replication.Level4 {
 		err = graphstore.FoundWithKeys(dir, s.Incarnation, n.Clock.Now())
 	} else if err == nil {
