@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 
 	"graticule/internal/durable"
+	"graticule/internal/history"
 	"graticule/internal/waiter"
 	"graticule/replication"
 )
@@ -32,6 +33,7 @@ type versioned struct {
 	Version  int                  `json:"version"`
 	Position replication.Position `json:"position"`
 	State    *State               `json:"state"`
+	Last     history.History      `json:"last,omitzero"` // the last entry with data, from format level 4 on
 	changed  chan struct{}
 }
 
@@ -109,6 +111,9 @@ func (m *Machine) Basis() (*State, uint64) {
 // Applied gives the position of the state.
 func (m *Machine) Applied() replication.Position { return m.now.Load().Position }
 
+// History identifies the last command that was applied. It is the zero value below format level 4.
+func (m *Machine) History() history.History { return m.now.Load().Last }
+
 // WaitApplied blocks until index is applied.
 func (m *Machine) WaitApplied(ctx context.Context, index uint64) error {
 	return m.applied.Wait(ctx, index)
@@ -120,7 +125,7 @@ func (m *Machine) Apply(entries []replication.Entry) ([]replication.Result, erro
 	defer m.mu.Unlock()
 	results := make([]replication.Result, len(entries))
 	now := m.now.Load()
-	next := &versioned{Position: now.Position, State: now.State, changed: make(chan struct{})}
+	next := &versioned{Position: now.Position, State: now.State, Last: now.Last, changed: make(chan struct{})}
 	for i, e := range entries {
 		if e.Index <= now.Position.Index {
 			continue
@@ -141,6 +146,9 @@ func (m *Machine) Apply(entries []replication.Entry) ([]replication.Result, erro
 			return nil, fmt.Errorf("entry %d: %w", e.Index, err)
 		}
 		results[i].Err = err
+		if next.State.Level() >= replication.Level4 {
+			next.Last = history.At(e.Index, e.Term, history.DigestOf(e.Data))
+		}
 	}
 	if next.Position == now.Position {
 		return results, nil

@@ -24,6 +24,7 @@ import (
 // refuse it. Add one only if it neither carries graph data nor changes state.
 var joinerOperations = []string{
 	"built-in-key", "agree", "release", "found", "votes", "status", "members", "leader", "led", "leads", "clock",
+	"continues-catalog",
 }
 
 // testPeer speaks the protocol between servers to one server of a test.

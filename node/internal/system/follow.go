@@ -3,6 +3,7 @@ package system
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"slices"
 	"time"
@@ -11,6 +12,8 @@ import (
 	"graticule/node/internal/failure"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
+	"graticule/replication"
+	"graticule/replication/consensus"
 	"graticule/transport"
 )
 
@@ -67,6 +70,11 @@ func (n *Database) dialSystem(ctx context.Context) (net.Conn, error) {
 		}
 		m, ok := n.Members.Topology().Member(id)
 		if !ok {
+			continue
+		}
+		if err := n.checkHistory(ctx, id); errors.Is(err, consensus.ErrOverruled) {
+			return nil, fmt.Errorf("%w: %w", replication.ErrStopped, err)
+		} else if err != nil {
 			continue
 		}
 		c, err := n.Network.DialDedicated(ctx, m.Cluster, id, transport.Feed, []byte(local.SystemGroup))

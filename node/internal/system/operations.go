@@ -14,6 +14,7 @@ func (n *Database) Register(ops peer.Operations) {
 	ops.Handle("release", peerauth.Joiners, bootstrapStep(n.releasePledge))
 	ops.Handle("found", peerauth.Joiners, bootstrapStep(n.acceptFounding))
 	ops.Handle("votes", peerauth.Joiners, n.opVotes)
+	ops.Handle(opContinues, peerauth.Joiners, n.opContinues)
 	ops.Handle("change", peerauth.Joiners, n.opChange) // narrowed by the command
 	ops.Handle("join-system", peerauth.Members, n.opJoinSystem)
 }
@@ -38,6 +39,11 @@ func (n *Database) opChange(ctx context.Context, req peer.Request) (any, error) 
 	return n.proposeHere(ctx, g, req.Payload)
 }
 
-func (n *Database) opJoinSystem(context.Context, peer.Request) (any, error) {
+func (n *Database) opJoinSystem(ctx context.Context, req peer.Request) (any, error) {
+	if n.Group() == nil {
+		if err := n.checkHistory(ctx, req.From); err != nil {
+			return nil, err
+		}
+	}
 	return true, n.joinSystem()
 }
