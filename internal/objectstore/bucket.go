@@ -121,17 +121,19 @@ func (b *bucket) putParts(ctx context.Context, key, upload string, r io.Reader) 
 	}
 }
 
-func (b *bucket) List(ctx context.Context) (names []string, err error) {
+func (b *bucket) List(ctx context.Context) ([]string, error) { return namesOf(b.Files(ctx)) }
+
+func (b *bucket) Files(ctx context.Context) (files []File, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	err = b.call(ctx, func(ctx context.Context, client *minio.Core) error {
-		names = nil
+		files = nil
 		for object := range client.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: b.prefix}) {
 			if object.Err != nil {
 				return object.Err
 			}
 			if name := strings.TrimPrefix(object.Key, b.prefix); name != "" && !strings.Contains(name, "/") {
-				names = append(names, name)
+				files = append(files, File{name, object.Size, object.LastModified})
 			}
 		}
 		return ctx.Err() // a cancelled listing just ends
@@ -139,7 +141,7 @@ func (b *bucket) List(ctx context.Context) (names []string, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("list %s: %w", b.Locate(""), err)
 	}
-	return names, nil
+	return files, nil
 }
 
 func (b *bucket) Delete(ctx context.Context, name string) error {

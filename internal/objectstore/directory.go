@@ -41,15 +41,21 @@ func (d directory) Get(_ context.Context, name string) (io.ReadCloser, error) {
 	return os.Open(d.Locate(name))
 }
 
-func (d directory) List(context.Context) ([]string, error) {
+func (d directory) List(ctx context.Context) ([]string, error) { return namesOf(d.Files(ctx)) }
+
+func (d directory) Files(context.Context) (files []File, _ error) {
 	entries, err := os.ReadDir(d.Locate("."))
-	var names []string
 	for _, e := range entries {
-		if !e.IsDir() {
-			names = append(names, e.Name())
+		if e.IsDir() {
+			continue
 		}
+		f := File{Name: e.Name()}
+		if info, err := e.Info(); err == nil { // otherwise only its name is known
+			f.Size, f.Modified = info.Size(), info.ModTime()
+		}
+		files = append(files, f)
 	}
-	return names, err
+	return files, err
 }
 
 func (d directory) Delete(_ context.Context, name string) error { return os.Remove(d.Locate(name)) }

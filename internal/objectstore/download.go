@@ -7,7 +7,9 @@ import (
 	"io"
 	"io/fs"
 	"net/http"
+	"os"
 	"strings"
+	"time"
 
 	"github.com/minio/minio-go/v7"
 )
@@ -24,6 +26,7 @@ type download struct {
 
 	body         io.ReadCloser
 	etag         string
+	modified     time.Time
 	size         int64 // negative if the server does not say
 	began, taken int64 // offsets at which body began, and of the next byte
 	resumed      bool
@@ -38,6 +41,19 @@ func (b *bucket) Get(ctx context.Context, name string) (io.ReadCloser, error) {
 		return nil, fmt.Errorf("read %s: %w", b.Locate(name), err)
 	}
 	return d, nil
+}
+
+// Modified returns File.Modified of a file that Get has opened.
+func Modified(file io.Reader) time.Time {
+	switch f := file.(type) {
+	case *download:
+		return f.modified
+	case *os.File:
+		if info, err := f.Stat(); err == nil {
+			return info.ModTime()
+		}
+	}
+	return time.Time{}
 }
 
 // missing is a refusal that also matches fs.ErrNotExist, as that of a local folder does.
@@ -58,7 +74,7 @@ func (d *download) open() error {
 		case err != nil:
 			return err
 		case d.taken == 0:
-			d.etag, d.size = info.ETag, info.Size
+			d.etag, d.size, d.modified = info.ETag, info.Size, info.LastModified
 		case info.ETag != d.etag || !strings.HasPrefix(header.Get("Content-Range"), fmt.Sprintf("bytes %d-", d.taken)):
 			return errors.Join(errors.New("the server does not continue the same object"), body.Close())
 		}

@@ -31,6 +31,8 @@ type Folder interface {
 	Get(ctx context.Context, name string) (io.ReadCloser, error)
 	// List returns the names of the files directly in the folder.
 	List(ctx context.Context) ([]string, error)
+	// Files is List with sizes and times.
+	Files(ctx context.Context) ([]File, error)
 	// Delete removes a file.
 	Delete(ctx context.Context, name string) error
 	// Locate returns the path or URI of a file, in the form that Open accepts.
@@ -105,4 +107,11 @@ func parse(location string) (*url.URL, error) {
 			"the endpoint and credentials come from the environment")
 	}
 	return u, nil
+}
+
+func namesOf(files []File, err error) (names []string, _ error) {
+	for _, f := range files {
+		names = append(names, f.Name)
+	}
+	return names, err
 }

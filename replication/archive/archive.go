@@ -11,6 +11,7 @@ import (
 	"io/fs"
 	"regexp"
 	"strings"
+	"time"
 
 	"graticule/internal/objectstore"
 	"graticule/replication"
@@ -123,12 +124,19 @@ func (a *Archive) path(name string) string   { return a.History + "/" + name }
 func (a *Archive) locate(name string) string { return a.tree.Locate(a.path(name)) }
 
 func readSmall(ctx context.Context, tree objectstore.Tree, name string) ([]byte, error) {
+	text, _, err := readDated(ctx, tree, name)
+	return text, err
+}
+
+// readDated is readSmall that also tells when the storage received the file, if it knows.
+func readDated(ctx context.Context, tree objectstore.Tree, name string) ([]byte, time.Time, error) {
 	r, err := tree.Get(ctx, name)
 	if err != nil {
-		return nil, err
+		return nil, time.Time{}, err
 	}
 	defer r.Close()
-	return io.ReadAll(io.LimitReader(r, smallFileMax))
+	text, err := io.ReadAll(io.LimitReader(r, smallFileMax))
+	return text, objectstore.Modified(r), err
 }
 
 // list returns the files of a folder that parse accepts. Others, such as unfinished uploads, do not count.
@@ -202,7 +210,7 @@ func (a *Archive) List(ctx context.Context, after uint64) (c *Contents, err erro
 	if c.Ending, err = a.Ending(ctx); err != nil {
 		return nil, err
 	}
-	if c.Status, err = a.Status(ctx); err != nil {
+	if c.Status, c.statusStored, err = a.datedStatus(ctx); err != nil {
 		return nil, err
 	}
 	if c.Head, err = a.headOf(ctx, c.Status); err != nil {

@@ -16,6 +16,8 @@ type Contents struct {
 	Head     Span   // the newest segment that the source is known to have written; zero without one
 	Ending   Ending
 	Status   Status
+
+	statusStored time.Time // by the clock of the storage; zero if that does not tell
 }
 
 // End returns the last index that the archive has or should have.

@@ -216,16 +216,37 @@ func (r *restoration) replay(ctx context.Context, verify *verification) (err err
 
 // doubt returns why an archive that ends with a commit at a time may not be all that its source had, or "".
 func (c *Contents) doubt(until Until, last, now time.Time) string {
-	if c.Status.Time.After(last) {
-		last = c.Status.Time
-	}
+	last = c.lastHeard(last, now)
 	switch err := c.Ending.Err(); {
 	case until.Time.IsZero() && err != nil:
 		return err.Error()
 	case c.Status.Overdue(cmp.Or(until.Time, now).Sub(last)):
 		return "the source was last heard of at " + FormatTime(last)
+	case c.Status.Interval > 0 && last.Sub(now) > ClockTolerance:
+		return "it is not known when the source was last heard of: its status is dated " + FormatTime(last) + ", in the future"
 	}
 	return ""
+}
+
+// lastHeard dates the source's last sign of life, which is its status or its last commit. Neither is later than the time
+// at which the storage received it, so a clock that was ahead does not hide a silence.
+func (c *Contents) lastHeard(commit, now time.Time) time.Time {
+	if n := len(c.Segments); n > 0 {
+		commit = notAfter(commit, c.Segments[n-1].stored)
+	} else {
+		commit = notAfter(commit, c.statusStored)
+	}
+	if status := notAfter(c.Status.Time, c.statusStored); status.After(commit) || commit.Sub(now) > ClockTolerance {
+		return status
+	}
+	return commit
+}
+
+func notAfter(stamp, stored time.Time) time.Time {
+	if stored.Unix() > 0 && stamp.Sub(stored) > ClockTolerance {
+		return stored
+	}
+	return stamp
 }
 
 // replayOn reports whether it has met the point to stop at.

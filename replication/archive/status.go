@@ -94,15 +94,20 @@ func (s Status) Overdue(silence time.Duration) bool {
 }
 
 // Status returns Contents.Status.
-func (a *Archive) Status(ctx context.Context) (s Status, _ error) {
-	text, err := readSmall(ctx, a.tree, a.path(statusFile))
+func (a *Archive) Status(ctx context.Context) (Status, error) {
+	s, _, err := a.datedStatus(ctx)
+	return s, err
+}
+
+func (a *Archive) datedStatus(ctx context.Context) (s Status, stored time.Time, _ error) {
+	text, stored, err := readDated(ctx, a.tree, a.path(statusFile))
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return s, nil
+		return s, stored, nil
 	case err == nil && (json.Unmarshal(text, &s) != nil || s.Head.First > s.Head.Last):
-		return Status{}, fmt.Errorf("%s: %w; it holds no commits, and may be deleted", a.locate(statusFile), ErrDamaged)
+		return Status{}, stored, fmt.Errorf("%s: %w; it holds no commits, and may be deleted", a.locate(statusFile), ErrDamaged)
 	}
-	return s, err
+	return s, stored, err
 }
 
 // PutStatus stores a status. It takes the place of PutHead.

@@ -82,6 +82,30 @@ func TestRestoreSaysThatItsSourceWasQuiet(t *testing.T) {
 	f.refuses(Until{}, "31 to 40 are missing")
 }
 
+func TestAClockThatWasAheadDoesNotHideAQuietSource(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, backup.Recipients{})
+	future := time.Now().AddDate(1, 0, 0)
+	f.putStatus(Status{Time: future, Interval: 10 * time.Second, Head: Span{31, 40}})
+	for _, c := range []struct {
+		stored time.Time
+		until  Until
+		doubt  string
+	}{
+		{timeOf(100), Until{Time: timeOf(120)}, ""},
+		{timeOf(100), Until{Time: timeOf(130)}, "last heard of at 2020-01-01T00:01:40Z"},
+		{timeOf(100), Until{}, "last heard of at 2020-01-01T00:01:40Z"},
+		{future, Until{}, "in the future"}, // the storage shared that clock
+	} {
+		if err := os.Chtimes(f.locate(statusFile), c.stored, c.stored); err != nil {
+			t.Fatal(err)
+		}
+		if r := f.restores(c.until, 40); !strings.Contains(r.Doubt, c.doubt) || c.doubt == "" && r.Doubt != "" {
+			t.Errorf("until %s: %s", c.until, r)
+		}
+	}
+}
+
 // countingTree counts the names that listings return.
 type countingTree struct {
 	objectstore.Tree

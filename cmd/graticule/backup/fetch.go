@@ -109,7 +109,7 @@ func (o *options) backUp(cmd *cobra.Command, server *httpclient.Client, folder o
 	if err := confirm(ctx, sender, meta.Database); err != nil {
 		cmd.PrintErrf("%s: the backup is stored, but the server's metric will not show it: %v\n", database, err)
 	}
-	return o.retention.apply(ctx, folder, written, cmd.ErrOrStderr())
+	return o.retention.apply(ctx, folder, written, httpclient.Date(response), cmd.ErrOrStderr())
 }
 
 // putVerified withholds the end of the file until its checksum has matched, so a damaged backup never appears.

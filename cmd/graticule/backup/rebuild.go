@@ -6,7 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
+	"time"
 
 	"graticule/catalog/export"
 	"graticule/internal/objectstore"
@@ -27,6 +29,7 @@ type source struct {
 type seed struct {
 	location string
 	archive  bool
+	doubt    error // why it may not be the newest backup
 }
 
 func (o *restoreOptions) backedUpCluster(ctx context.Context) (*source, error) {
@@ -41,6 +44,9 @@ func (o *restoreOptions) backedUpCluster(ctx context.Context) (*source, error) {
 	if from.origin == "" {
 		return nil, fmt.Errorf("%s has no matching backup of system, which `graticule backup --all` writes; "+
 			"a single file is restored by CREATE DATABASE with a seedURI", o.from)
+	}
+	if err := newest[systemDatabase].doubt; err != nil {
+		return nil, err
 	}
 	file, err := objectstore.Open(ctx, from.origin)
 	if from.system, err = readSystem(file, err, o.keys); err != nil {
@@ -63,9 +69,19 @@ func (o *restoreOptions) newestBackups(ctx context.Context) (map[string]seed, er
 	files, err := listBackups(ctx, folder)
 	newest := map[string]seed{}
 	for _, f := range files {
-		if _, found := newest[f.database]; !found && (o.until == "" || !f.taken.After(o.point.Time)) {
-			newest[f.database] = seed{location: folder.Locate(f.name)}
+		if dispute := f.dispute(); dispute != "" {
+			_, _ = fmt.Fprintln(o.log, "warning:", dispute)
 		}
+		if _, found := newest[f.database]; found || o.until != "" && f.named.After(o.point.Time) {
+			continue
+		}
+		s := seed{location: folder.Locate(f.name)}
+		other := func(g file) bool { return g.database == f.database && g.name != f.name }
+		if o.until == "" && time.Until(f.taken) > clockSlack && slices.ContainsFunc(files, other) {
+			s.doubt = fmt.Errorf("%s is dated in the future, so it may not be the newest backup: "+
+				"give --until the present time to ignore it, or %s to use it", s.location, f.named.Format(time.RFC3339))
+		}
+		newest[f.database] = s
 	}
 	return newest, err
 }
@@ -95,7 +111,7 @@ func (o *restoreOptions) archivedCluster(ctx context.Context, a *archive.Archive
 		file, backedUp := from.seeds[d.Name]
 		switch {
 		case why == "":
-			from.seeds[d.Name] = seed{uri, true}
+			from.seeds[d.Name] = seed{location: uri, archive: true}
 		case backedUp && o.ofAnotherHistory(ctx, d, file.location):
 			delete(from.seeds, d.Name)
 			from.skippable[d.Name] = fmt.Sprintf("%s, and %s is from before it was replaced or recreated", why, file.location)
@@ -152,6 +168,8 @@ func selectDatabases(from *source, names []string) (selected []export.Database, 
 		known = append(known, d.Name)
 		switch why := from.skippable[d.Name]; {
 		case len(names) > 0 && !containsName(names, d.Name):
+		case from.seeds[d.Name].doubt != nil:
+			return nil, nil, from.seeds[d.Name].doubt
 		case from.seeds[d.Name].location != "":
 			selected = append(selected, d)
 		case why != "" && len(names) == 0:

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/url"
 	"strings"
 	"sync"
 	"time"
@@ -60,7 +61,7 @@ func (o *restoreOptions) restoreOne(ctx context.Context, out io.Writer, server s
 		return err
 	}
 	_, _ = fmt.Fprintf(out, "%s: from %s until %s, beginning with the base at transaction %d\n", name, a, o.point, bases[0].Index)
-	options, err := o.seedOptions(seed{a.String(), true})
+	options, err := o.seedOptions(seed{location: a.String(), archive: true})
 	if err != nil || o.dryRun {
 		return err
 	}
@@ -104,6 +105,9 @@ func (o *restoreOptions) administer(
 	replicas, notes, err := server.SystemWithNotes(ctx, "CYPHER 5 "+statement, parameters)
 	stop()
 	watcher.Wait()
+	if broken := new(url.Error); errors.As(err, &broken) {
+		err = fmt.Errorf("%w; the server gave no answer, so look at database %s before repeating the command", err, name)
+	}
 	for _, note := range notes {
 		_, _ = fmt.Fprintf(out, "%s: %s\n", name, note.Description)
 		if strings.HasSuffix(note.Code, ".RestoreIncomplete") {

@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,8 +16,12 @@ import (
 // file is a backup as its name describes it.
 type file struct {
 	name, database string
-	taken          time.Time
+	named          time.Time // by the clock of the machine that ran the command
+	taken          time.Time // named, or when the storage received it if that is clearly earlier
 }
+
+// clockSlack is how far the clocks of the command and the storage may differ unnoticed.
+const clockSlack = time.Minute
 
 var fileName = regexp.MustCompile(`^([^/\\]+)-(\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d)\.backup$`)
 
@@ -27,23 +32,35 @@ func parseName(name string) (file, bool) {
 		return file{}, false
 	}
 	taken, err := time.Parse("2006-01-02T15-04-05", match[2])
-	return file{name, match[1], taken}, err == nil
+	return file{name, match[1], taken, taken}, err == nil
 }
 
 // listBackups returns the backups in a folder, newest first. Other files are ignored.
 func listBackups(ctx context.Context, folder objectstore.Folder) ([]file, error) {
-	names, err := folder.List(ctx)
+	stored, err := folder.Files(ctx)
 	if err != nil {
 		return nil, err
 	}
 	var files []file
-	for _, name := range names {
-		if f, ok := parseName(name); ok {
+	for _, s := range stored {
+		if f, ok := parseName(s.Name); ok {
+			if s.Modified.Unix() > 0 && f.named.Sub(s.Modified) > clockSlack { // a file is named before it is stored
+				f.taken = s.Modified.UTC()
+			}
 			files = append(files, f)
 		}
 	}
-	slices.SortFunc(files, func(a, b file) int { return b.taken.Compare(a.taken) })
+	slices.SortFunc(files, func(a, b file) int { return cmp.Or(b.taken.Compare(a.taken), b.named.Compare(a.named)) })
 	return files, nil
+}
+
+// dispute says that the storage contradicts the time in the name, or is "".
+func (f file) dispute() string {
+	if f.taken.Equal(f.named) {
+		return ""
+	}
+	return fmt.Sprintf("%s counts as taken at %s, when it was stored: the clock that named it was ahead, or that of the storage behind",
+		f.name, f.taken.Format(time.RFC3339))
 }
 
 // retention keeps the newest count backups of a database and those younger than days. The zero value keeps all.
@@ -57,7 +74,8 @@ func (r retention) validate() error {
 }
 
 // apply considers only backups older than the one just written, so files dated by a wrong clock cannot displace it.
-func (r retention) apply(ctx context.Context, folder objectstore.Folder, written file, log io.Writer) error {
+// Ages go by the earliest of three clocks: this one, that of the storage, and the server's (served; zero if not known).
+func (r retention) apply(ctx context.Context, folder objectstore.Folder, written file, served time.Time, log io.Writer) error {
 	if r == (retention{}) {
 		return nil
 	}
@@ -65,12 +83,22 @@ func (r retention) apply(ctx context.Context, folder objectstore.Folder, written
 	if err != nil {
 		return err
 	}
-	kept := 1
+	if i := slices.IndexFunc(files, func(f file) bool { return f.name == written.name }); i >= 0 {
+		written = files[i]
+	}
+	if dispute := written.dispute(); dispute != "" {
+		_, _ = fmt.Fprintln(log, "warning:", dispute)
+	}
+	now, kept := written.taken, 1
+	if r.days > 0 && !served.IsZero() && now.Sub(served) > clockSlack {
+		now = served
+		_, _ = fmt.Fprintf(log, "warning: --keep-days goes by the server's time, %s, since this clock is ahead of it\n", now.Format(time.RFC3339))
+	}
 	for _, f := range files {
 		if f.database != written.database || !f.taken.Before(written.taken) {
 			continue
 		}
-		if kept < r.count || written.taken.Sub(f.taken).Hours()/24 < float64(r.days) {
+		if kept < r.count || r.days > 0 && now.Sub(f.taken).Hours()/24 < float64(r.days) {
 			kept++
 			continue
 		}

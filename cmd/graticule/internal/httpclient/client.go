@@ -139,7 +139,7 @@ func (c *Client) Do(ctx context.Context, method, target string, jsonBody []byte)
 		return nil, err
 	}
 	if response.StatusCode/100 == 2 {
-		return response.Body, nil
+		return datedBody{response.Body, response.Header.Get("Date")}, nil
 	}
 	text, _ := io.ReadAll(io.LimitReader(response.Body, 8<<10))
 	_ = response.Body.Close()
@@ -149,6 +149,18 @@ func (c *Client) Do(ctx context.Context, method, target string, jsonBody []byte)
 		failure.Message = reply.Errors[0].Message
 	}
 	return nil, failure
+}
+
+type datedBody struct {
+	io.ReadCloser
+	date string
+}
+
+// Date returns the server's time when it began a body that Do has returned; zero if it did not tell.
+func Date(body io.Reader) time.Time {
+	b, _ := body.(datedBody)
+	date, _ := http.ParseTime(b.date)
+	return date
 }
 
 // Call is Do for a JSON response, which it decodes into out unless that is nil.
