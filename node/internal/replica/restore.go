@@ -106,8 +106,10 @@ func (n *Set) readSource(ctx context.Context, from seedsource.Opener, s Seed, di
 	switch {
 	case err == nil:
 		return n.restore(ctx, a, s, keys, dir)
-	case needed:
+	case needed && (tree == nil || strings.HasSuffix(s.URI, ".backup") || errors.Is(err, archive.ErrNoArchive)):
 		return nil, fmt.Errorf("an archive is needed, not a single backup: %w", err)
+	case needed:
+		return nil, err
 	}
 	result, asBackup := readSeed(ctx, from, s.URI, keys, dir)
 	if asBackup != nil && tree != nil {
