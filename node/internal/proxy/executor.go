@@ -116,7 +116,9 @@ func (e *execution) serve(ctx context.Context) {
 			e.release() // before the client can retry
 			r = reply{Failure: failure.Of(err)}
 		}
-		if e.link.sendJSON(frameReply, r) != nil || err != nil || f.kind == frameCommit {
+		// Only its fetch follows a run unanswered. The reply to an open never waits: it tells that the work has begun.
+		followed := err == nil && f.kind == frameRun && len(e.link.frames) > 0
+		if e.link.writeJSON(frameReply, r, followed) != nil || err != nil || f.kind == frameCommit {
 			return
 		}
 	}

@@ -83,7 +83,7 @@ func (t *Transaction) Run(text string, params *graph.Map, effect Effect) (*Resul
 func (t *Transaction) RunAndFetch(text string, params *graph.Map, effect Effect, limit int64) (*Result, error) {
 	opening := t.results == 0
 	if opening {
-		_ = t.link.sendJSON(frameOpen, t.request) // await reports a failed stream
+		_ = t.link.writeJSON(frameOpen, t.request, effect != CommitsItself) // await reports a failed stream
 	}
 	// Other statements travel with the open frame, because an abandoned attempt at them leaves nothing behind.
 	if opening && effect == CommitsItself {
@@ -94,8 +94,9 @@ func (t *Transaction) RunAndFetch(text string, params *graph.Map, effect Effect,
 	}
 	t.results++
 	t.wrote = t.wrote || effect == Writes
-	err := t.send(frameRun, encoding.AppendMap(packstream.AppendString(nil, text), params), effect == CommitsItself)
 	result := &Result{t: t, id: t.results, asked: limit != 0 && effect != CommitsItself}
+	statement := encoding.AppendMap(packstream.AppendString(nil, text), params)
+	err := t.write(frameRun, statement, effect == CommitsItself, result.asked)
 	if err == nil && result.asked {
 		err = t.send(frameFetch, result.fetchRequest(limit), t.wrote && !t.request.Explicit)
 	}
@@ -137,6 +138,10 @@ func (t *Transaction) Duplicate() bool { return t.repeated }
 
 // send sends a request. If the stream has failed, the await that follows says so.
 func (t *Transaction) send(kind byte, payload []byte, mayCommit bool) error {
+	return t.write(kind, payload, mayCommit, false)
+}
+
+func (t *Transaction) write(kind byte, payload []byte, mayCommit, followed bool) error {
 	if t.err != nil {
 		return t.err
 	}
@@ -155,7 +160,7 @@ func (t *Transaction) send(kind byte, payload []byte, mayCommit bool) error {
 	if kind == frameFetch {
 		t.fetches++
 	}
-	_ = t.link.send(kind, payload)
+	_ = t.link.write(kind, payload, followed)
 	return nil
 }
 

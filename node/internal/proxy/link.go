@@ -9,6 +9,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -55,6 +56,7 @@ type link struct {
 
 	writing   chan struct{} // full during a write, which may wait for the peer
 	heartbeat *time.Timer
+	held      []byte // frames that go with the next write; guarded by writing
 }
 
 func newLink(conn net.Conn) *link {
@@ -82,10 +84,18 @@ func appendFrame(dst []byte, kind byte, payload []byte) []byte {
 	return append(binary.BigEndian.AppendUint32(append(dst, kind), uint32(len(payload))), payload...)
 }
 
-func (l *link) send(kind byte, payload []byte) error {
-	b := appendFrame(make([]byte, 0, headerSize+len(payload)), kind, payload)
+func (l *link) send(kind byte, payload []byte) error { return l.write(kind, payload, false) }
+
+// write is send for a caller that knows whether another frame follows at once. A small one then waits for it, at most
+// until the next heartbeat, because each write costs a packet.
+func (l *link) write(kind byte, payload []byte, followed bool) error {
 	l.writing <- struct{}{}
 	defer func() { <-l.writing }()
+	b := appendFrame(slices.Grow(l.held, headerSize+len(payload)), kind, payload)
+	if l.held = nil; followed && len(b) < batchSize {
+		l.held = b
+		return nil
+	}
 	_, err := l.conn.Write(b)
 	return err
 }

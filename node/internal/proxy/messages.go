@@ -155,11 +155,13 @@ func (m *Map) UnmarshalJSON(text []byte) error {
 	return d.Err
 }
 
-func (l *link) sendJSON(kind byte, v any) error {
+func (l *link) sendJSON(kind byte, v any) error { return l.writeJSON(kind, v, false) }
+
+func (l *link) writeJSON(kind byte, v any, followed bool) error {
 	b, err := json.Marshal(v)
 	if err != nil {
 		l.close()
 		return err
 	}
-	return l.send(kind, b)
+	return l.write(kind, b, followed)
 }
