@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"reflect"
+	"sync"
 
 	"github.com/hashicorp/raft"
 )
@@ -11,18 +12,26 @@ import (
 // The library never answers the futures that stand in its queues when it shuts down. They have an exported field for
 // that case, ShutdownCh, but their types are unexported and it sets the field for few of them.
 func answerOf(f raft.Future, stop chan struct{}) error {
-	if field := shutdownField(f); field.CanSet() && field.IsNil() {
-		field.Set(reflect.ValueOf(stop))
+	if v := reflect.ValueOf(f); v.Kind() == reflect.Pointer {
+		if index := shutdownIndex(v.Type().Elem()); index != nil {
+			if field := v.Elem().FieldByIndex(index); field.CanSet() && field.IsNil() {
+				field.Set(reflect.ValueOf(stop))
+			}
+		}
 	}
 	return f.Error()
 }
 
-// shutdownField returns the zero Value for a future that has its answer from the start.
-func shutdownField(f raft.Future) reflect.Value {
-	for v := reflect.Indirect(reflect.ValueOf(f)); v.Kind() == reflect.Struct && v.NumField() > 0; v = v.Field(0) {
-		if v.Type().Name() == "deferError" {
-			return v.FieldByName("ShutdownCh")
-		}
+// shutdownIndexes spares each proposal the search by name.
+var shutdownIndexes sync.Map
+
+// shutdownIndex returns nil for a type of future without the field.
+func shutdownIndex(t reflect.Type) []int {
+	index, known := shutdownIndexes.Load(t)
+	if !known {
+		field, _ := t.FieldByName("ShutdownCh")
+		index = field.Index
+		shutdownIndexes.Store(t, index)
 	}
-	return reflect.Value{}
+	return index.([]int)
 }
