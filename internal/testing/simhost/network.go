@@ -16,6 +16,7 @@ const nearby = 250 * time.Microsecond
 // Network connects machines. Its faults apply to datagrams, which is all that servers send to each other.
 type Network struct {
 	farLatency time.Duration
+	readDelay  time.Duration // before each read of a TCP connection
 
 	mu        sync.Mutex // also guards the fields of machines and processes
 	random    *rand.Rand

@@ -137,6 +137,7 @@ type conn struct {
 }
 
 func (c *conn) Read(b []byte) (int, error) {
+	time.Sleep(c.owner.machine.network.readDelay)
 	p := c.in
 	p.Lock()
 	defer p.Unlock()
