@@ -16,7 +16,7 @@ func counted(at time.Time, packets, lost uint64) sample {
 func TestFiguresAreRates(t *testing.T) {
 	now := time.Now()
 	got := figures(counted(now, 100, 50), counted(now.Add(10*time.Second), 1100, 60))
-	if want := (Figures{RTT: time.Second, Loss: 0.01, Sent: 100_000, Received: 1000}); got != want {
+	if want := (Figures{RTT: time.Second, Loss: 0.01, PacketsLost: 10, Sent: 100_000, Received: 1000}); got != want {
 		t.Errorf("%+v, want %+v", got, want)
 	}
 	if got := figures(counted(now, 100, 50), counted(now, 100, 50)); got != (Figures{RTT: time.Second}) {
