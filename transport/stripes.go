@@ -45,9 +45,10 @@ func (e *Endpoint) stripesTo(l *link, kind Kind) bool {
 }
 
 // leavesConnection decides whether a piece of a write goes as a chunk. recent is what the stream has written within a
-// round trip. A connection that has lost nothing finds the link's rate by itself.
+// round trip. A connection that has lost nothing finds the link's rate by itself. One that its congestion window limits
+// carries somewhat less than that window in a round trip, because of headers and pacing.
 func leavesConnection(piece, write, recent int, shared bool, stats quic.ConnectionStats) bool {
-	limited := stats.PacketsLost > 0 && recent > max(int(stats.CongestionWindow), largeWrite)
+	limited := stats.PacketsLost > 0 && recent > max(int(stats.CongestionWindow)*3/4, largeWrite)
 	return piece >= chunkMin && (limited || shared && write >= largeWrite)
 }
 
@@ -97,7 +98,7 @@ func (s *stripes) Write(b []byte) (written int, err error) {
 		if leavesConnection(len(piece), s.writeSize, recent, !s.link.dedicated, stats) && s.hasRoom() && s.e.bulkTo(s.link).open() {
 			err = s.writeChunk(piece)
 		} else {
-			_, err = s.stream.Write(appendSegment(make([]byte, 0, segmentHeader+len(piece)), piece))
+			err = s.writeSegment(piece)
 		}
 		if err != nil {
 			return written, err
@@ -105,6 +106,19 @@ func (s *stripes) Write(b []byte) (written int, err error) {
 		written += len(piece)
 	}
 	return written, nil
+}
+
+// writeSegment copies only what is small, so that it shares a packet with its header.
+func (s *stripes) writeSegment(data []byte) error {
+	if len(data) < largeWrite {
+		_, err := s.stream.Write(appendSegment(make([]byte, 0, segmentHeader+len(data)), data))
+		return err
+	}
+	_, err := s.stream.Write(binary.BigEndian.AppendUint16(nil, uint16(len(data))))
+	if err == nil {
+		_, err = s.stream.Write(data)
+	}
+	return err
 }
 
 // hasRoom reports whether the unread chunks of all streams of the connection are below its receive window. Chunks escape

@@ -14,6 +14,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/quic-go/quic-go"
+
 	"graticule/internal/testing/golden"
 )
 
@@ -23,6 +25,27 @@ func noise(size int) []byte {
 	b := make([]byte, size)
 	_, _ = rand.NewChaCha8([32]byte{}).Read(b)
 	return b
+}
+
+func TestLeavesConnection(t *testing.T) {
+	const window, piece = 400 << 10, 32 << 10
+	for name, c := range map[string]struct {
+		piece, write, recent int
+		shared               bool
+		lost                 uint64
+		want                 bool
+	}{
+		"nothing lost":                    {piece, piece, 2 * window, false, 0, false},
+		"the window is used, less pacing": {piece, piece, window * 9 / 10, false, 1, true},
+		"half of the window is used":      {piece, piece, window / 2, false, 1, false},
+		"a large write beside small ones": {piece, largeWrite, 0, true, 0, true},
+		"a small piece":                   {chunkMin - 1, largeWrite, 2 * window, true, 1, false},
+	} {
+		stats := quic.ConnectionStats{PacketsLost: c.lost, CongestionWindow: window}
+		if got := leavesConnection(c.piece, c.write, c.recent, c.shared, stats); got != c.want {
+			t.Errorf("%s: got %t", name, got)
+		}
+	}
 }
 
 type dialFunc = func(ctx context.Context, addr, want string, kind Kind, header []byte) (Conn, error)
