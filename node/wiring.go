@@ -65,6 +65,8 @@ func (n *Node) wire() {
 		StoreBuffer: n.storeBuffer,
 		PageCache:   n.newPageCache(),
 		Background:  n.sessions.Admission.Background,
+
+		WaitingTriggers: func() int64 { return n.sessions.Triggers.Waiting() },
 		Config: replica.Config{
 			BlockedNets:  cfg.BlockedNets,
 			DataDir:      cfg.DataDir,

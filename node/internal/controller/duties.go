@@ -74,7 +74,7 @@ func (n *Controller) emptied(ctx context.Context, s *catalog.State, srv *catalog
 			return false
 		}
 	}
-	return true
+	return st[local.SystemGroup].Triggers == 0 // they are only in its memory, and a dropped server can run none
 }
 
 // Run does the duties of the system database's leader: found the cluster, make

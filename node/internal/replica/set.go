@@ -57,6 +57,8 @@ type Deps struct {
 	Background  func(ctx context.Context, step func(workers int)) error // see graphstore.Config
 	Config      Config
 	Dynamic     func() Dynamic
+
+	WaitingTriggers func() int64 // see Status.Triggers; may be nil
 }
 
 // Peers is the part of peer.RPC that this package calls.

@@ -31,6 +31,8 @@ type Status struct {
 
 	// Unopened says, beside the system database, which copies could not be opened, and why.
 	Unopened map[string]string `json:"unopened,omitempty"`
+	// Triggers counts, beside the system database, the commits whose later triggers the server has yet to run.
+	Triggers int64 `json:"triggers,omitempty"`
 }
 
 // LocalStatus tells of this server's copies, by database id.
@@ -38,6 +40,9 @@ func (n *Set) LocalStatus() map[string]Status {
 	all := n.openStatuses()
 	for id, s := range all {
 		s.Restored = s.Status == Leaderless && n.Generations.Abstains(id) // which takes mu
+		if id == local.SystemGroup && n.WaitingTriggers != nil && n.FormatLevel() >= replication.Level4 {
+			s.Triggers = n.WaitingTriggers()
+		}
 		all[id] = s
 	}
 	return all

@@ -55,6 +55,16 @@ func (r *Runner) leave(b *backlog, e *Event) {
 	r.running.Done()
 }
 
+// Waiting returns the number of events of all databases whose later phases have not ended.
+func (r *Runner) Waiting() (events int64) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, b := range r.backlogs {
+		events += b.events
+	}
+	return events
+}
+
 // Close waits for the backlogs to empty. It drops what is left once no run has ended for drainTimeout.
 func (r *Runner) Close() {
 	r.mu.Lock()
