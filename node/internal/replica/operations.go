@@ -88,8 +88,8 @@ func (n *Set) opAnnounceLeader(_ context.Context, req peer.Request) (any, error)
 func (n *Set) opLatencies(context.Context, peer.Request) (any, error) { return n.waysHere(), nil }
 
 func (n *Set) opTerm(_ context.Context, req peer.Request) (any, error) {
-	if d := n.Get(req.Database); d != nil && d.Group != nil {
-		return d.Group.Term(), nil
+	if g := n.Group(req.Database); g != nil {
+		return g.Term(), nil
 	}
 	return nil, consensus.ErrNotLeader
 }

@@ -14,6 +14,7 @@ import (
 	"graticule/catalog"
 	"graticule/node/internal/failure"
 	"graticule/node/internal/local"
+	"graticule/node/internal/peer"
 	"graticule/region"
 	"graticule/replication"
 	"graticule/replication/consensus"
@@ -80,7 +81,7 @@ func (n *Database) openSystemGroup(voters []string) error {
 		return n.Generations.MustAbstain(context.Background(), local.SystemGroup, server)
 	}
 	g, err := consensus.Open(consensus.Config{Ready: elected, Abstain: abstain, Group: local.SystemGroup, Server: n.ID, Log: n.Logs, Dir: n.Path("system", "snapshots"), Machine: n.Catalog, Network: n.Peers.RaftNetwork(local.SystemGroup), Heartbeats: n.Heartbeats, RTT: n.Peers.WorstRTT(), Distance: n.Peers.WorstRTT, Logger: n.Log,
-		Urgent: true, LogBytes: logBytes, Frees: func([]byte) bool { return true }}) // see roomFor
+		Term: n.termOf, Urgent: true, LogBytes: logBytes, Frees: func([]byte) bool { return true }}) // see roomFor
 	if err != nil {
 		return err
 	}
@@ -91,6 +92,11 @@ func (n *Database) openSystemGroup(voters []string) error {
 	}
 	n.system.Store(g)
 	return nil
+}
+
+func (n *Database) termOf(ctx context.Context, server string) (term uint64, err error) {
+	err = n.Peers.Call(ctx, server, peer.Request{Op: "term", Database: local.SystemGroup}, &term)
+	return term, err
 }
 
 // closeSystemGroup closes the group, if this server is a member. Nobody can make it one
