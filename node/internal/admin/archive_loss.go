@@ -17,6 +17,7 @@ import (
 // discard is what is known when the data of a database is about to be deleted.
 type discard struct {
 	committed uint64 // the last change that a replica has
+	unheard   bool   // no majority of the primaries has answered, so there may be later ones
 	archives  bool   // the database has an archive of its own history
 	archived  uint64 // how far that can be restored
 
@@ -33,7 +34,11 @@ func (d discard) loss() string {
 		return fmt.Sprintf("its archive lacks transactions %d to %d", d.archived+1, d.committed)
 	case r != nil && !r.AtEnd && r.Doubt != "":
 		return "the restore may end before its time: " + r.Doubt
-	case r == nil, d.committed <= r.Txn, !r.AtEnd, d.until.Txn != 0:
+	case r == nil, !r.AtEnd, d.until.Txn != 0:
+	case d.committed <= r.Txn && d.unheard && !d.complete && !d.until.Time.IsZero():
+		return fmt.Sprintf("its archive ends with transaction %d of %s, before the time to restore, and too few primaries "+
+			"answer to tell whether more was committed", r.Txn, archive.FormatTime(r.Time))
+	case d.committed <= r.Txn:
 	case d.until.Time.IsZero():
 		return fmt.Sprintf("the restore ends with transaction %d, and the database has reached %d", r.Txn, d.committed)
 	case !d.complete:
@@ -128,7 +133,8 @@ func (a *administration) refuseLoss(d *catalog.Database, verb, remedy string) er
 		return nil
 	}
 	caughtUp := a.pauseAndFlush(d)
-	known.committed = a.n.Replicas.LastChange(a.ctx, d)
+	committed, quorate := a.n.Replicas.LastChange(a.ctx, d)
+	known.committed, known.unheard = committed, !quorate
 	if known.archived = known.committed; known.archives && !caughtUp {
 		ctx, cancel := context.WithTimeout(a.ctx, archiveWait/2)
 		defer cancel()

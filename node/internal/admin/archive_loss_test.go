@@ -26,6 +26,8 @@ func TestKnownLoss(t *testing.T) {
 		"the archive ends before it":    {discard{committed: 99, restored: atEnd, until: noon}, "lacks transactions 9 to 99"},
 		"later commits are after it":    {discard{committed: 99, restored: atEnd, until: noon, complete: true}, ""},
 		"commits during a full restore": {discard{committed: 99, restored: atEnd, complete: true}, "has reached 99"},
+		"the primaries are down":        {discard{unheard: true, restored: atEnd, until: noon}, "too few primaries answer"},
+		"they are, and no time is set":  {discard{unheard: true, restored: atEnd}, ""},
 		"a full restore":                {discard{committed: 8, restored: atEnd}, ""},
 	} {
 		if got := c.loss(); !strings.Contains(got, c.want) || (got == "") != (c.want == "") {

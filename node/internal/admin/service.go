@@ -62,7 +62,7 @@ type Replicas interface {
 		ctx context.Context, def *catalog.Database, needed []string, use func(context.Context, replica.Holdings) error,
 	) (renew func(context.Context) error, err error)
 	Holdings(ctx context.Context, database string) replica.Holdings
-	LastChange(ctx context.Context, def *catalog.Database) uint64
+	LastChange(ctx context.Context, def *catalog.Database) (index uint64, quorate bool)
 	PauseCommits(ctx context.Context, def *catalog.Database, lease time.Duration)
 	MarkChecksum(ctx context.Context, def *catalog.Database) (index uint64, err error)
 	MembersOf(ctx context.Context, d *catalog.Database) []string

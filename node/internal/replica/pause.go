@@ -50,16 +50,21 @@ func (n *Set) servePause(ctx context.Context, req peer.Request) (any, error) {
 }
 
 // LastChange returns the last index at which a replica that answers has a change, open or not; 0 if none answers.
-func (n *Set) LastChange(ctx context.Context, def *catalog.Database) (index uint64) {
-	for _, h := range n.Holdings(ctx, def.ID) {
+// quorate says that a majority of the primaries has answered, so that no commit is later.
+func (n *Set) LastChange(ctx context.Context, def *catalog.Database) (index uint64, quorate bool) {
+	holdings := n.Holdings(ctx, def.ID)
+	for _, h := range holdings {
 		index = max(index, h.Changed)
 	}
-	if n.FormatLevel() < replication.Level4 { // not all servers say it
-		for id, all := range n.Statuses(ctx) {
-			if def.Role(id) == "primary" {
-				index = max(index, all[def.ID].Applied)
-			}
+	if n.FormatLevel() >= replication.Level4 {
+		_, quorate = holdings.Group()
+		return index, quorate
+	}
+	answered := 0
+	for id, all := range n.Statuses(ctx) { // not all servers say it in their holding
+		if def.Role(id) == "primary" {
+			index, answered = max(index, all[def.ID].Applied), answered+1
 		}
 	}
-	return index
+	return index, 2*answered > len(def.Voters)
 }
