@@ -85,6 +85,11 @@ func (g generations) Exchange(ctx context.Context, server string, announced uint
 	return remembered, err
 }
 
+// duplicateTimeout is how long a proof of a second process counts. One of the two exits within that time.
+const duplicateTimeout = 5 * time.Second
+
+func (g generations) Duplicated() bool { return g.n.local.Network.TurnedAway(duplicateTimeout) }
+
 func (g generations) Groups() (ids []string) {
 	state, _ := g.n.local.Catalog.State()
 	for _, def := range state.Sorted() {

@@ -26,8 +26,16 @@ func (e *Endpoint) Exclusive(refused func(addr string)) { e.refused.Store(&refus
 // noteRefusal passes on the error of a connection if it is such a refusal.
 func (e *Endpoint) noteRefusal(conn *quic.Conn, err error) {
 	if h := e.refused.Load(); h != nil && closedByPeer(err, codeDuplicate) {
+		e.rejected.Store(new(time.Now()))
 		(*h)(conn.RemoteAddr().String())
 	}
+}
+
+// TurnedAway reports whether, within a period up to now, this process has dialled another one with its server's id, or
+// has been refused by a peer in favour of one.
+func (e *Endpoint) TurnedAway(within time.Duration) bool {
+	at := e.rejected.Load()
+	return at != nil && time.Since(*at) < within
 }
 
 // admit adds a new connection to the pool, or closes it and says why.

@@ -250,6 +250,9 @@ func (e *Endpoint) dialError(ctx context.Context, addr string, err error) error 
 	case e.ctx.Err() != nil:
 		return ErrClosed
 	case errors.Is(err, ErrDuplicate):
+		if errors.Is(err, ErrSameID) {
+			e.rejected.Store(new(time.Now()))
+		}
 		return fmt.Errorf("dial %s: %w", addr, err)
 	case errors.Is(err, ErrWrongServer), errors.Is(err, ErrUntrusted):
 		e.complain("did not trust a server", address(addr), err)

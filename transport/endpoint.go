@@ -38,6 +38,7 @@ type Endpoint struct {
 	codec    recordCodec
 	meter    meter
 	refused  atomic.Pointer[func(addr string)]
+	rejected atomic.Pointer[time.Time] // see TurnedAway
 	pings    pings
 	stripe   atomic.Pointer[func(server string) bool]
 	bulk     bulkSets

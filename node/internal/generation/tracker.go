@@ -35,6 +35,8 @@ type Server interface {
 	Groups() []string
 	// CaughtUp reports whether a group has caught up since the start.
 	CaughtUp(group string) bool
+	// Duplicated reports whether another process is known to run on a copy of the data folder, or on its original.
+	Duplicated() bool
 	// Save stores a record durably.
 	Save(Record) error
 	// Restored is called once, when a peer shows that the data folder is an older copy.
@@ -109,7 +111,8 @@ func (t *Tracker) MustAbstain(ctx context.Context, group, peer string) bool {
 	if t.answerOf(peer) == unasked {
 		t.compare(ctx, peer)
 	}
-	return t.answerOf(peer) == unasked || t.Abstains(group)
+	// Of two processes with one id, each lacks what the other has acknowledged, as an older folder does.
+	return t.answerOf(peer) == unasked || t.Abstains(group) || t.server.Duplicated()
 }
 
 // Abstains reports whether a group has yet to catch up after a restore.

@@ -16,6 +16,7 @@ type fake struct {
 	disk     Record
 	full     bool
 	caughtUp bool
+	twice    bool
 }
 
 func newFake() *fake { return &fake{peer: New(&fake{}, Record{})} }
@@ -23,6 +24,7 @@ func newFake() *fake { return &fake{peer: New(&fake{}, Record{})} }
 func (f *fake) Peers() ([]string, <-chan struct{}) { return []string{"peer"}, nil }
 func (f *fake) Groups() []string                   { return []string{"db"} }
 func (f *fake) CaughtUp(string) bool               { return f.caughtUp }
+func (f *fake) Duplicated() bool                   { return f.twice }
 func (f *fake) Restored(string)                    {}
 
 func (f *fake) Exchange(_ context.Context, _ string, generation uint64) (uint64, error) {
@@ -49,6 +51,15 @@ func (f *fake) run(t *testing.T, intervals int) (abstained bool) {
 		tracker.step(t.Context(), []string{"peer"}, true)
 	}
 	return abstained
+}
+
+func TestADuplicateAbstains(t *testing.T) {
+	f := newFake()
+	for _, twice := range []bool{false, true, false} {
+		if f.twice = twice; f.run(t, 1) != twice {
+			t.Errorf("with a second process: %t; abstains: %t", twice, !twice)
+		}
+	}
 }
 
 func TestCrashesAndFullDisksAreNoRestores(t *testing.T) {
