@@ -52,7 +52,11 @@ type transfers struct {
 // transferTo hands leadership to a member. After a failure it does so only once entries stream to that member again.
 func (g *Group) transferTo(id raft.ServerID) error {
 	t := &g.transfers
-	t.mu.Lock()
+	for !t.mu.TryLock() { // its holder waits for the network
+		if !g.pause(transferPoll) {
+			return raft.ErrRaftShutdown
+		}
+	}
 	defer t.mu.Unlock()
 	term, until := g.raft.CurrentTerm(), time.Now().Add(heartbeatTimeout(g.elector.distance()))
 	for t.failed[id] == term && !g.followers.streaming(id) {
