@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -24,7 +25,7 @@ var _ = addFeature("standby", feature{needs: "archive", percent: 50, setUp: func
 }})
 
 // follow replaces the database by a standby. It is retired if that is refused.
-func (db *database) follow(source *database) {
+func (db *database) follow(source *database) (ok bool) {
 	w := db.w
 	db.beginReplacement(time.Time{}.Add(1))
 	db.follows.Store(source)
@@ -37,7 +38,9 @@ func (db *database) follow(source *database) {
 	statement := "CREATE OR REPLACE REPLICA DATABASE " + db.name + " OPTIONS $options"
 	if _, err := db.site.insist(statement, map[string]any{"options": options}); err != nil {
 		db.retired.Store(true)
+		return false
 	}
+	return true
 }
 
 func (w *world) standby() *database {
@@ -68,8 +71,10 @@ var _ = addStep("promote", step{
 		} else if source.leftArchive { // a standby cannot know that at once
 			complete = time.Now().Add(-silenceBound)
 		}
-		r, err := standby.site.insist("CALL dbms.promoteReplicaDatabase($name, $options)",
-			map[string]any{"name": standby.name, "options": options})
+		r, err := standby.site.insistUnless("CALL dbms.promoteReplicaDatabase($name, $options)",
+			map[string]any{"name": standby.name, "options": options}, func(err error) bool {
+				return rejected(err) || source.leftArchive && strings.Contains(err.Error(), "no longer writes this archive")
+			})
 		if err != nil {
 			w.heal()
 			if a.yes("planned") {
@@ -85,8 +90,7 @@ var _ = addStep("promote", step{
 		standby.inherit(source.kept(complete))
 		standby.follows.Store(nil)
 		w.disturb()
-		if w.settle(); a.yes("failback") {
-			source.follow(standby)
+		if w.settle(); a.yes("failback") && standby.archive != "" && source.follow(standby) {
 			time.Sleep(3 * time.Second) // servers may take this long to learn of a replacement
 			source.retired.Store(false)
 		}

@@ -99,9 +99,14 @@ func (s *site) system(statement string, parameters map[string]any) (result, erro
 }
 
 // insist repeats a command until it succeeds or is refused for good.
-func (s *site) insist(statement string, parameters map[string]any) (r result, err error) {
+func (s *site) insist(statement string, parameters map[string]any) (result, error) {
+	return s.insistUnless(statement, parameters, rejected)
+}
+
+// insistUnless repeats a command until it succeeds or its error is final.
+func (s *site) insistUnless(statement string, parameters map[string]any, final func(error) bool) (r result, err error) {
 	if within(2*convergence, func() error {
-		if r, err = s.system(statement, parameters); rejected(err) {
+		if r, err = s.system(statement, parameters); err != nil && final(err) {
 			return nil
 		}
 		return err

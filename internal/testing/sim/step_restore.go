@@ -87,7 +87,9 @@ func (db *database) endReplacement() {
 	w.disturb()
 	w.settle()
 	// The status has an error only once the uploader has tried. A database that is not archived refuses at once.
-	_, _ = db.site.system("CALL dbms.archive.flush($name, 10)", map[string]any{"name": db.name})
+	_, _ = db.site.insistUnless("CALL dbms.archive.flush($name, 10)", map[string]any{"name": db.name}, func(err error) bool {
+		return !strings.Contains(err.Error(), "still being uploaded")
+	})
 	db.archive, db.leftArchive = "", true
 	for _, row := range db.site.require("CALL dbms.archive.status()", nil).rows {
 		problem, _ := row["error"].(string)
