@@ -3,15 +3,14 @@
 GRATICULE names the program (./bin/graticule), CLUSTER_PORT the first of nine ports (7817).
 """
 import os
-import pathlib
 import signal
-import subprocess
 import tempfile
 import time
 import urllib.request
 
+from server_process import BINARY, start_server
+
 PORT = int(os.environ.get("CLUSTER_PORT", "7817"))
-BINARY = os.environ.get("GRATICULE", str(pathlib.Path(__file__).resolve().parent.parent / "bin" / "graticule"))
 
 
 def address(server, kind):
@@ -45,30 +44,19 @@ class Cluster:
 
     def start(self, server):
         """Starts a server, with the data it had."""
-        command = [BINARY, "server", "--data", f"{self.folder.name}/{server}", "--seeds", ",".join(address(s, 2) for s in range(3))]
-        for name, value in {
+        settings = {
             "server.bolt.listen_address": address(server, 0),
             "server.http.listen_address": address(server, 1),
             "server.cluster.listen_address": address(server, 2),
             "initial.dbms.default_primaries_count": "3",
             "dbms.security.auth_enabled": "false",
-        }.items():
-            command += ["--set", f"{name}={value}"]
-        with open(f"{self.folder.name}/{server}.log", "a") as log:
-            self.processes[server] = subprocess.Popen(self.prefix(server) + command, stdout=log, stderr=subprocess.STDOUT)
+        }
+        data, seeds = f"{self.folder.name}/{server}", ",".join(address(s, 2) for s in range(3))
+        self.processes[server] = start_server(f"{data}.log", "--data", data, "--seeds", seeds, settings=settings, binary=BINARY, prefix=self.prefix(server))
 
     def prefix(self, server):
         """The command that a server is started through, if any."""
         return []
-
-    def restart(self, server):
-        """Stops a server as a service manager does and starts it again; gives the seconds that the stop took."""
-        began = time.time()
-        self.processes[server].terminate()
-        self.processes[server].wait()
-        took = time.time() - began
-        self.start(server)
-        return took
 
     def await_writes(self):
         """Waits until a server leads the database neo4j."""

@@ -14,7 +14,6 @@ driver (5.x), and port MEMORY_PORT (7787) and two from it on.
 import os
 import shutil
 import signal
-import subprocess
 import sys
 import tempfile
 import threading
@@ -22,11 +21,11 @@ import time
 
 from neo4j import GraphDatabase, Query
 from neo4j.exceptions import Neo4jError, DriverError
+from server_process import start_server
 
 LIMIT = int(sys.argv[1]) if len(sys.argv) > 1 else 512
 ONLY = sys.argv[2] if len(sys.argv) > 2 else ""
 PORT = int(os.environ.get("MEMORY_PORT", "7787"))
-BINARY = os.environ.get("GRATICULE", "./bin/graticule")
 SLOWEST = int(os.environ.get("MEMORY_SECONDS", "60"))  # seconds that a statement may run; then the transaction's timeout ends it
 EXPECTED = {
     "Neo.TransientError.General.MemoryPoolOutOfMemoryError",
@@ -57,15 +56,11 @@ def make_group():
 
 def start(data):
     env = dict(os.environ)
-    command = [BINARY, "server", "--data", data, "--set", f"server.bolt.listen_address=127.0.0.1:{PORT}", "--set", f"server.http.listen_address=127.0.0.1:{PORT + 1}",
-               "--set", f"server.cluster.listen_address=127.0.0.1:{PORT + 2}", "--set", "dbms.security.auth_enabled=false"]
-    def enter():
-        if GROUP:
-            with open(f"{GROUP}/cgroup.procs", "w") as f:
-                f.write(str(os.getpid()))
+    settings = {f"server.{name}.listen_address": f"127.0.0.1:{PORT + i}" for i, name in enumerate(("bolt", "http", "cluster"))}
+    enter = ["sh", "-c", 'echo $$ > "$0" && exec "$@"', f"{GROUP}/cgroup.procs"] if GROUP else []
     if not GROUP:
         env["GOMEMLIMIT"] = f"{LIMIT}MiB"
-    return subprocess.Popen(command, env=env, preexec_fn=enter, stdout=open(f"{data}.log", "w"), stderr=subprocess.STDOUT)
+    return start_server(f"{data}.log", "--data", data, settings=settings | {"dbms.security.auth_enabled": "false"}, prefix=enter, env=env)
 
 
 def peak(pid):
@@ -237,9 +232,7 @@ def main():
             failures += 1
         print(f"{failures} failed; peak {peak(server.pid)} of {LIMIT} MiB")
     finally:
-        if server.poll() is None:
-            server.terminate()
-        server.wait()
+        server.stop()
         if failures:
             print(f"the server's log is {data}.log")
         else:

@@ -3,9 +3,12 @@ import os
 import pathlib
 import shlex
 import shutil
+import signal
 import socket
 import subprocess
 import time
+
+from server_process import Process, start_server
 
 PASSWORD = "password123"
 TIMEOUT = 120  # seconds for one statement to succeed
@@ -25,18 +28,18 @@ class Server:
             "server.name": name, "server.bolt.listen_address": self.bolt, "server.http.listen_address": self.http,
             "server.cluster.listen_address": self.peer, "server.cluster.secret": "the secret of the manual's cluster",
         }
-        self.process: subprocess.Popen[bytes] | None = None
+        self.process: Process | None = None
 
     def start(self, *settings: str) -> None:
-        options = [f"--set={s}" for s in [*(f"{k}={v}" for k, v in self.settings.items()), *settings]]
-        with open(f"{self.data}.log", "a", encoding="utf-8") as log:
-            self.process = subprocess.Popen([self.binary, "server", "--data", str(self.data), *options],
-                                            env={"NEO4J_AUTH": f"neo4j/{PASSWORD}"}, stdout=log, stderr=log)
+        changes = dict(s.split("=", 1) for s in settings)
+        self.process = start_server(
+            f"{self.data}.log", "--data", self.data, settings=self.settings | changes,
+            binary=self.binary, env={"NEO4J_AUTH": f"neo4j/{PASSWORD}"},
+        )
 
     def stop(self) -> None:
         if self.process:
-            self.process.terminate()
-            self.process.wait()
+            self.process.stop()
             self.process = None
 
     def run(self, statement: str, database: str = "system", want: str = "") -> str:
@@ -79,8 +82,7 @@ class Scenes:
     def close(self) -> None:
         for s in self.servers:
             if s.process:
-                s.process.kill()
-                s.process.wait()
+                s.process.stop(signal.SIGKILL)
             shutil.rmtree(s.data, ignore_errors=True)
 
     def cluster(self, modes: list[str], topology: str, options: str = "{}") -> list[Server]:

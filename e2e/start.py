@@ -7,31 +7,34 @@ Uses the ports 17730 to 17732.
 """
 import signal
 import socket
-import subprocess
 import sys
 import tempfile
 import time
 
 import demo
 from neo4j import GraphDatabase
+from server_process import start_server
 
 PORT = 17730
 WRITES = 200
 
 
+def bolt_is_open():
+    try:
+        socket.create_connection(("127.0.0.1", PORT), 1).close()
+        return True
+    except OSError:
+        return False
+
+
 def start(folder):
     """Starts the server; gives the process and the seconds until Bolt is open."""
     ports = {"bolt": PORT, "http": PORT + 1, "cluster": PORT + 2}
-    listen = [a for name, port in ports.items() for a in ("--set", f"server.{name}.listen_address=127.0.0.1:{port}")]
+    listen = {f"server.{name}.listen_address": f"127.0.0.1:{port}" for name, port in ports.items()}
     began = time.time()
-    server = subprocess.Popen([demo.BINARY, "server", "--data", folder, "--set", "dbms.security.auth_enabled=false", *listen], stderr=subprocess.DEVNULL)
-    while time.time() < began + 30:
-        try:
-            socket.create_connection(("127.0.0.1", PORT), 1).close()
-            return server, time.time() - began
-        except OSError:
-            time.sleep(0.002)
-    raise SystemExit("the server does not open its Bolt port")
+    server = start_server(f"{folder}/log", "--data", f"{folder}/data", settings=listen | {"dbms.security.auth_enabled": "false"})
+    server.wait_until(bolt_is_open, 30, 0.002)
+    return server, time.time() - began
 
 
 def main(rounds):
@@ -47,8 +50,7 @@ def main(rounds):
                 for _ in range(WRITES):
                     s.run("CREATE (:Kept)").consume()
                     acknowledged += 1
-            server.send_signal(signal.SIGKILL)
-            server.wait()
+            server.stop(signal.SIGKILL)
     print(f"a new server: Bolt opens after {opened[0]:.2f} s, the first read is answered after {answered[0]:.2f} s")
     print(f"{rounds} times again after a kill: {demo.p50(opened[1:]):.2f} s, {demo.p50(answered[1:]):.2f} s (p50); {max(answered[1:]):.2f} s at most")
     print(f"{acknowledged} acknowledged writes, {missing} missing in the first reads")

@@ -4,12 +4,15 @@ import contextlib
 import os
 import socket
 import subprocess
+import sys
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any
 
-ROOT = Path(__file__).resolve().parents[2]
+sys.path.append(str(Path(__file__).resolve().parents[2] / "e2e"))
+from server_process import ROOT, Process, start_server
+
 BINARY = ROOT / "bin/graticule"
 PASSWORD = "password123"
 
@@ -25,20 +28,14 @@ def run(*command: object, fails: bool = False, env: dict[str, str] | None = None
     return " ".join(output.split()) if fails else str(done.stdout)
 
 
-@contextlib.contextmanager
-def background(log: Path, *command: object, env: dict[str, str] | None = None) -> Iterator[subprocess.Popen[bytes]]:
-    with log.open("ab") as out:
-        process = subprocess.Popen(
-            [str(word) for word in command], stdout=out, stderr=out, cwd=log.parent, env=os.environ | (env or {})
-        )
-    try:
-        yield process
-    finally:
-        process.terminate()
-        with contextlib.suppress(subprocess.TimeoutExpired):
-            process.wait(10)
-        process.kill()
-        process.wait()
+def background(log: Path, *command: object) -> Process:
+    """Runs a tool in the folder of its log, until the end of a `with` block."""
+    return Process(log, command, cwd=log.parent)
+
+
+def server(log: Path, *arguments: object, settings: Mapping[str, object], env: dict[str, str] | None = None) -> Process:
+    """The same for a Graticule server."""
+    return start_server(log, *arguments, settings=settings, binary=BINARY, env=os.environ | (env or {}), cwd=log.parent)
 
 
 def eventually(condition: Callable[[], Any], timeout: float = 180) -> Any:

@@ -4,7 +4,7 @@ import contextlib
 from collections.abc import Iterator
 from pathlib import Path
 
-from processes import BINARY, PASSWORD, background, free_ports, run
+from processes import BINARY, PASSWORD, free_ports, run, server
 
 
 @contextlib.contextmanager
@@ -25,8 +25,7 @@ def cluster(directory: Path, size: int, password: str = PASSWORD, **env: str) ->
                 "dbms.cluster.minimum_initial_system_primaries_count": size,
                 "initial.dbms.default_primaries_count": size,
             }
-            command = [BINARY, "server", f"--data={i}", *(f"--set={k}={v}" for k, v in settings.items())]
             environment = env | {"NEO4J_AUTH": f"neo4j/{password}"}
-            stack.enter_context(background(directory / f"{i}.log", *command, env=environment))
+            stack.enter_context(server(directory / f"{i}.log", f"--data={i}", settings=settings, env=environment))
         run(BINARY, "health", "--wait=3m", "--database=neo4j", "--replicated", "-u", "neo4j", "-p", password, *http)
         yield f"neo4j://{bolt[0]}", http[0]

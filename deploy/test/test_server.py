@@ -4,7 +4,7 @@ import json
 import socket
 
 from hosts import GATEWAY
-from processes import BINARY, background, eventually, run
+from processes import BINARY, eventually, run, server
 
 
 def test_waits_for_its_name_and_logs_only_json(network, tmp_path):
@@ -14,9 +14,8 @@ def test_waits_for_its_name_and_logs_only_json(network, tmp_path):
         "server.default_listen_address": GATEWAY, "server.default_advertised_address": "late.test",
         "server.https.enabled": "true", "dbms.ssl.policy.https.base_directory": tmp_path,
     }
-    server = [BINARY, "server", "--log-format=json", *(f"--set={key}={value}" for key, value in settings.items())]
     log = tmp_path / "server.log"
-    with background(log, *server):
+    with server(log, "--log-format=json", settings=settings):
         eventually(lambda: "waiting for the advertised cluster address" in log.read_text())
         assert "not ready" in run(BINARY, "health", f"{GATEWAY}:7474", fails=True)
         with network.hosts_file.open("a") as hosts:
@@ -25,6 +24,6 @@ def test_waits_for_its_name_and_logs_only_json(network, tmp_path):
         with socket.create_connection((GATEWAY, 7473)) as connection:
             connection.sendall(b"no handshake")
         eventually(lambda: "TLS handshake error" in log.read_text())
-        with background(log, *server) as second:  # the ports are taken
+        with server(log, "--log-format=json", settings=settings) as second:  # the ports are taken
             assert second.wait() == 1
     assert "the server has stopped" in [json.loads(line)["msg"] for line in log.read_text().splitlines()]

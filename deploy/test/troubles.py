@@ -6,7 +6,7 @@ import json
 import os
 import re
 import shutil
-import subprocess
+import signal
 import urllib.request
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -14,10 +14,11 @@ from pathlib import Path
 from typing import Any
 
 import neo4j
+import processes
 import pytest
 from certificates import Authority
 from clients import connect, rows, write_and_read
-from processes import BINARY, PASSWORD, eventually, run
+from processes import BINARY, PASSWORD, Process, eventually, run
 
 SECRET, OTHER_SECRET = "the cluster secret of these servers", "a cluster secret with a typing error"
 LOGIN = ["-u", "neo4j", "-p", PASSWORD]
@@ -30,7 +31,7 @@ class Server:
     def __init__(self, directory: Path, name: str) -> None:
         self.data, self.log, self.host = directory / name, directory / f"{name}.log", f"127.0.1.{name[-1]}"
         self.http, self.bolt = f"{self.host}:7474", f"bolt://{self.host}:7687"
-        self.process: subprocess.Popen[bytes] | None = None
+        self.process: Process | None = None
         self.settings: dict[str, object] = {
             "server.name": name, "server.default_listen_address": self.host, "server.cluster.secret": SECRET,
             "server.default_advertised_address": self.host, "initial.dbms.default_primaries_count": 3,
@@ -40,17 +41,12 @@ class Server:
     def start(self, changes: dict[str, object] | None = None) -> None:
         """Restarts it if it runs. The changes last until the next start."""
         self.kill()
-        flags = [f"--set={name}={value}" for name, value in (self.settings | (changes or {})).items()]
-        with self.log.open("ab") as out:
-            self.process = subprocess.Popen(
-                [str(BINARY), "server", f"--data={self.data}", *flags], stdout=out, stderr=out,
-                env=os.environ | {"NEO4J_AUTH": f"neo4j/{PASSWORD}"},
-            )
+        settings, env = self.settings | (changes or {}), {"NEO4J_AUTH": f"neo4j/{PASSWORD}"}
+        self.process = processes.server(self.log, f"--data={self.data}", settings=settings, env=env)
 
     def kill(self) -> None:
         if self.process:
-            self.process.kill()
-            self.process.wait()
+            self.process.stop(signal.SIGKILL)
 
 
 class Cluster:

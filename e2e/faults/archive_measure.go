@@ -117,12 +117,8 @@ func measureLatency(ctx context.Context, b *bucket, source, standby *cluster) er
 
 // cpuTime returns what a server has used so far. It needs Linux.
 func (s *server) cpuTime() time.Duration {
-	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", s.process.Process.Pid)) // elsewhere the figure is 0
-	var user, system time.Duration
-	if fields := strings.Fields(string(text)); len(fields) > 14 {
-		_, _ = fmt.Sscan(fields[13]+" "+fields[14], &user, &system)
-	}
-	return (user + system) * 10 * time.Millisecond
+	_, cpu, _ := s.process.Usage() // elsewhere the figure is 0
+	return cpu
 }
 
 // measureThroughput alternates between two databases, so that other load on the machine hits both alike.
@@ -223,7 +219,7 @@ func checkLargeArchive(ctx context.Context, o options) error {
 				return err
 			}
 			server := c.servers[0].process
-			if err := errors.Join(step("DROP DATABASE copy IF EXISTS WAIT"), c.servers[0].kill(), withinMemory("the server", server)); err != nil {
+			if err := errors.Join(step("DROP DATABASE copy IF EXISTS WAIT"), c.servers[0].kill(), withinMemory("the server", server.Wait())); err != nil {
 				return err
 			}
 			drill := exec.CommandContext(ctx, c.binary, "backup", "drill", uri, "--scratch", c.dir, "--progress", "30s")
@@ -231,13 +227,13 @@ func checkLargeArchive(ctx context.Context, o options) error {
 			if err := drill.Run(); err != nil {
 				return err
 			}
-			return withinMemory("the drill", drill)
+			return withinMemory("the drill", drill.ProcessState)
 		})
 	})
 }
 
-func withinMemory(what string, ended *exec.Cmd) error {
-	peak := ended.ProcessState.SysUsage().(*syscall.Rusage).Maxrss << 10 // on Linux
+func withinMemory(what string, ended *os.ProcessState) error {
+	peak := ended.SysUsage().(*syscall.Rusage).Maxrss << 10 // on Linux
 	if log.Printf("%s had at most %d MiB", what, peak>>20); peak > largeMemory {
 		return fmt.Errorf("%s took too much memory", what)
 	}

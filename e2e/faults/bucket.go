@@ -15,6 +15,8 @@ import (
 	"path/filepath"
 	"sync/atomic"
 	"time"
+
+	"graticule/internal/testing/process"
 )
 
 // The ways in which a bucket is out.
@@ -58,16 +60,12 @@ func withBucket(ctx context.Context, o options, test func(*bucket) error) (err e
 	for i, name := range []string{"s3", "master", "volume", "filer"} {
 		weed.Args = append(weed.Args, fmt.Sprintf("-%s.port=%d", name, o.port+81+i), fmt.Sprintf("-%s.port.grpc=%d", name, o.port+91+i))
 	}
-	out, err := os.Create(filepath.Join(o.dir, "bucket.log"))
+	weed.Dir, weed.Env = dir, []string{"HOME=" + dir}
+	running, err := process.Start(weed, filepath.Join(o.dir, "bucket.log"))
 	if err != nil {
 		return err
 	}
-	weed.Stdout, weed.Stderr, weed.Dir = out, out, dir
-	weed.Env = []string{"HOME=" + dir}
-	if err := errors.Join(weed.Start(), out.Close()); err != nil {
-		return err
-	}
-	defer func() { _, _ = weed.Process.Kill(), weed.Wait() }()
+	defer func() { _ = running.Kill() }()
 	listener, err := net.Listen("tcp", o.address(80))
 	if err != nil {
 		return err

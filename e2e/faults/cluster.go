@@ -6,13 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
+
+	"graticule/internal/testing/process"
 )
 
 // recoveryTimeout is how long a cluster without faults may take to reach a wanted state, on a busy machine.
@@ -21,57 +22,32 @@ const recoveryTimeout = 2 * time.Minute
 type server struct {
 	index                          int
 	bolt, http, listen, advertised string
-	command                        []string
+	command                        process.Server
 	log                            string
-	process                        *exec.Cmd     // nil while it is down
-	ended                          chan struct{} // closed when the latest process has ended
+	process                        *process.Process // nil while it is down
 	driver                         neo4j.DriverWithContext
 }
 
 // start runs the server, with further settings for this run.
-func (s *server) start(settings ...string) error {
-	out, err := os.OpenFile(s.log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
-	if err != nil {
-		return err
-	}
-	cmd := exec.Command(s.command[0], s.command[1:]...)
-	for _, setting := range settings {
-		cmd.Args = append(cmd.Args, "--set", setting)
-	}
-	cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), "NEO4J_AUTH="+user+"/"+password), out, out
-	if err = cmd.Start(); err == nil {
-		ended := make(chan struct{})
-		s.process, s.ended = cmd, ended
-		go func() { _ = cmd.Wait(); close(ended) }()
-	}
-	return errors.Join(err, out.Close())
+func (s *server) start(settings ...string) (err error) {
+	command := s.command
+	command.Settings = slices.Concat(command.Settings, settings)
+	command.Env = append(os.Environ(), "NEO4J_AUTH="+user+"/"+password)
+	s.process, err = command.Start()
+	return err
 }
 
 // kill ends the process. It is an error if that had ended by itself.
 func (s *server) kill() error {
-	cmd := s.process
-	if s.process = nil; cmd == nil {
+	p := s.process
+	if s.process = nil; p == nil {
 		return nil
 	}
-	_ = cmd.Process.Kill()
-	<-s.ended
-	if cmd.ProcessState.Exited() {
-		return fmt.Errorf("server %d crashed (%v); see %s", s.index, cmd.ProcessState, s.log)
-	}
-	return nil
+	return p.Kill()
 }
 
 // exited reports whether the process has ended by itself.
-func (s *server) exited() bool {
-	select {
-	case <-s.ended:
-		return s.process != nil
-	default:
-		return false
-	}
-}
-
-func (s *server) signal(sig syscall.Signal) error { return s.process.Process.Signal(sig) }
+func (s *server) exited() bool { return s.process != nil && s.process.HasEnded() }
 
 type cluster struct {
 	options
@@ -121,8 +97,8 @@ func withCluster(ctx context.Context, o options, regions []int, test func(*clust
 
 func (o options) address(offset int) string { return fmt.Sprintf("127.0.0.1:%d", o.port+offset) }
 
-func (c *cluster) command(s *server, region int, seeds []string) []string {
-	command := []string{c.binary, "server", "--data", c.data(s)}
+func (c *cluster) command(s *server, region int, seeds []string) process.Server {
+	var settings []string
 	mode := "PRIMARY"
 	if s.index >= c.voters {
 		mode = "SECONDARY"
@@ -144,15 +120,14 @@ func (c *cluster) command(s *server, region int, seeds []string) []string {
 		"initial.dbms.default_primaries_count":                c.voters,
 		"initial.dbms.automatically_enable_free_servers":      true,
 	} {
-		command = append(command, "--set", fmt.Sprintf("%s=%v", name, value))
+		settings = append(settings, fmt.Sprintf("%s=%v", name, value))
 	}
 	if s.index < len(c.clockOffsets) {
-		command = append(command, "--set", "server.cluster.emulated_clock_offset="+c.clockOffsets[s.index])
+		settings = append(settings, "server.cluster.emulated_clock_offset="+c.clockOffsets[s.index])
 	}
-	for _, setting := range c.settings {
-		command = append(command, "--set", setting)
+	return process.Server{
+		Binary: c.binary, Args: []string{"--data", c.data(s)}, Settings: append(settings, c.settings...), Log: s.log,
 	}
-	return command
 }
 
 func (c *cluster) data(s *server) string { return filepath.Join(c.dir, fmt.Sprint(s.index)) }

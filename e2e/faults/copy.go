@@ -12,10 +12,12 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 
+	"graticule/internal/testing/process"
 	"graticule/replication"
 )
 
@@ -162,10 +164,11 @@ func withLargeDemo(ctx context.Context, o options, roundTrips string, test func(
 	d := demo{options: o}
 	cmd := d.command("--data", filepath.Join(o.dir, "demo"), "--rtt", roundTrips, "--bolt-port", fmt.Sprint(o.port),
 		"--http-port", fmt.Sprint(o.port+20), "--cluster-port", fmt.Sprint(o.port+40))
-	if err := cmd.Start(); err != nil {
+	running, err := process.Start(cmd, "")
+	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, cmd.Process.Signal(os.Interrupt), cmd.Wait()) }()
+	defer func() { err = errors.Join(err, running.Stop(syscall.SIGINT)) }()
 	if d.driver, err = connect("neo4j", o.address(0)); err != nil {
 		return err
 	}

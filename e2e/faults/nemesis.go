@@ -105,9 +105,9 @@ func (f fault) killMajority(ctx context.Context) error {
 }
 
 func (f fault) pause(ctx context.Context) error {
-	err := f.victim.signal(syscall.SIGSTOP)
+	err := f.victim.process.Signal(syscall.SIGSTOP)
 	<-ctx.Done()
-	return errors.Join(err, f.victim.signal(syscall.SIGCONT))
+	return errors.Join(err, f.victim.process.Signal(syscall.SIGCONT))
 }
 
 // lose drops a share of the packets on some links until ctx ends.

@@ -77,7 +77,7 @@ func (op *operator) awaitRepair(ctx context.Context, s *server) error {
 			cancel()
 		case <-ctx.Done():
 		}
-	}(s.ended)
+	}(s.process.Ended())
 	if err := op.awaitReady(ctx, s); err != nil {
 		return err
 	}

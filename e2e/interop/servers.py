@@ -2,9 +2,10 @@
 
 import contextlib
 import os
+import signal
 import subprocess
+import sys
 import tempfile
-import time
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
@@ -12,8 +13,9 @@ from typing import Any
 
 import neo4j
 
-ROOT = Path(__file__).resolve().parents[2]
-BINARY = os.environ.get("GRATICULE", str(ROOT / "bin/graticule"))
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from server_process import BINARY, ROOT, start_server
+
 JARS = os.environ.get("JARS", str(ROOT / "build/neo4j/lib"))
 PORT = int(os.environ.get("PORT", "27100"))
 NEO4J, GRATICULE = f"127.0.0.1:{PORT}", f"127.0.0.1:{PORT + 1}"
@@ -80,7 +82,7 @@ def same(what: str, got: list[Any], want: list[Any]) -> None:
 def start(*jvm_options: str, neo4j_storage: str = SMALL_STORAGE) -> Iterator[Servers]:
     with contextlib.ExitStack() as stack:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
-        log = stack.enter_context((folder / "log").open("w"))
+        log = stack.enter_context((folder / "log").open("a"))
         (folder / "neo4j.conf").write_text(
             f"server.bolt.enabled=true\nserver.bolt.listen_address={NEO4J}\nserver.bolt.advertised_address={NEO4J}\n"
             "dbms.security.auth_enabled=false\ndbms.usage_report.enabled=false\n"
@@ -95,12 +97,9 @@ def start(*jvm_options: str, neo4j_storage: str = SMALL_STORAGE) -> Iterator[Ser
         pipe = subprocess.PIPE
         jvm = subprocess.Popen([*java, str(folder)], cwd=folder, stdin=pipe, stdout=pipe, stderr=log, text=True)
         stack.callback(stack.enter_context(jvm).kill)
-        server = subprocess.Popen([BINARY, "server", "--config", "graticule.conf"], cwd=folder, stderr=log)
-        stack.callback(stack.enter_context(server).kill)
-        while "msg=ready" not in (folder / "log").read_text():
-            if server.poll() is not None:
-                raise SystemExit((folder / "log").read_text())
-            time.sleep(0.1)
+        server = start_server(folder / "log", "--config", "graticule.conf", cwd=folder)
+        stack.callback(server.stop, signal.SIGKILL)
+        server.wait_until(lambda: "msg=ready" in server.log.read_text())
         ours, theirs = (
             stack.enter_context(neo4j.GraphDatabase.driver(f"bolt://{address}", liveness_check_timeout=0))
             for address in (GRATICULE, NEO4J)

@@ -72,13 +72,17 @@ func newCgroup(t testing.TB, mib int64) string {
 	return dir
 }
 
-// commandIn returns a command that joins a cgroup before its program starts and looks at its limit.
-func commandIn(cgroup, program string, args ...string) *exec.Cmd {
+// joining returns the prefix of a command that joins a cgroup before its program starts and looks at its limit.
+func joining(cgroup string) []string {
 	if cgroup == "" {
-		return exec.Command(program, args...)
+		return nil
 	}
-	const join = `echo $$ > "$0/cgroup.procs" && exec "$@"`
-	return exec.Command("/bin/sh", append([]string{"-c", join, cgroup, program}, args...)...)
+	return []string{"/bin/sh", "-c", `echo $$ > "$0/cgroup.procs" && exec "$@"`, cgroup}
+}
+
+func commandIn(cgroup, program string, args ...string) *exec.Cmd {
+	words := slices.Concat(joining(cgroup), []string{program}, args)
+	return exec.Command(words[0], words[1:]...)
 }
 
 func TestMemoryCgroup(t *testing.T) {

@@ -15,6 +15,8 @@ import (
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 	"golang.org/x/sys/unix"
+
+	"graticule/internal/testing/process"
 )
 
 // startNeo4j runs a command of neo4j-admin in s.dir, and then Neo4j in place of the server's own program.
@@ -34,8 +36,9 @@ func startNeo4j(s *server, cgroup string, heapMiB int64, admin ...string) {
 	out, err := cmd.StdoutPipe()
 	check(s.t, err)
 	s.driver, err = neo4j.NewDriverWithContext("bolt://"+s.bolt, neo4j.NoAuth())
-	check(s.t, errors.Join(err, cmd.Start()))
-	s.process = cmd
+	check(s.t, err)
+	s.process, err = process.Start(cmd, "")
+	check(s.t, err)
 	_, err = fmt.Fprintln(in, strings.Join(admin, "\t"))
 	check(s.t, err)
 	var code int

@@ -17,6 +17,7 @@ import (
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 
 	"graticule/internal/testing/freeport"
+	"graticule/internal/testing/process"
 )
 
 const (
@@ -39,7 +40,7 @@ type server struct {
 	settings            []string
 	memoryMiB           int64 // limit of each process; 0 is none
 	cgroup              string
-	process             *exec.Cmd
+	process             *process.Process
 	mode                neo4j.AccessMode
 	driver              neo4j.DriverWithContext
 }
@@ -81,27 +82,24 @@ func (s *server) tool(args ...string) *os.ProcessState {
 }
 
 func (s *server) start() {
-	log, err := os.OpenFile(filepath.Join(s.dir, "log"), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
-	check(s.t, err)
+	var err error
 	s.driver, err = neo4j.NewDriverWithContext("bolt://"+s.bolt, neo4j.BasicAuth("neo4j", password, ""))
 	check(s.t, err)
-	cmd := s.command(s.cgroup, "server", "--data", "data")
-	for _, setting := range s.settings {
-		cmd.Args = append(cmd.Args, "--set", setting)
-	}
-	cmd.Stdout, cmd.Stderr = log, log
-	check(s.t, errors.Join(cmd.Start(), log.Close()))
-	s.process = cmd
+	s.process, err = process.Server{
+		Prefix: joining(s.cgroup), Binary: s.binary, Args: []string{"--data", "data"}, Settings: s.settings,
+		Env: []string{"NEO4J_AUTH=neo4j/" + password}, Dir: s.dir, Log: filepath.Join(s.dir, "log"),
+	}.Start()
+	check(s.t, err)
 }
 
 func (s *server) stop(signal syscall.Signal) *os.ProcessState {
-	cmd := s.process
+	p := s.process
 	s.process = nil
-	err := errors.Join(s.driver.Close(context.Background()), cmd.Process.Signal(signal), cmd.Wait())
+	err := errors.Join(s.driver.Close(context.Background()), p.Stop(signal))
 	if signal != syscall.SIGKILL {
 		check(s.t, err)
 	}
-	return cmd.ProcessState
+	return p.Wait()
 }
 
 func peakBytes(p *os.ProcessState) int64 { return p.SysUsage().(*syscall.Rusage).Maxrss << 10 }
@@ -110,7 +108,7 @@ func peakBytes(p *os.ProcessState) int64 { return p.SysUsage().(*syscall.Rusage)
 // process had reached when it started the server.
 func (s *server) killAndPeakMiB() int64 {
 	s.usage()
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", s.process.Process.Pid))
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", s.process.Pid()))
 	check(s.t, err)
 	_, rest, _ := strings.Cut(string(status), "VmHWM:")
 	var kib int64
@@ -122,16 +120,11 @@ func (s *server) killAndPeakMiB() int64 {
 
 // usage returns the resident bytes and the processor time of the running process.
 func (s *server) usage() (resident int64, cpu time.Duration) {
-	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", s.process.Process.Pid))
-	check(s.t, err)
-	fields := strings.Fields(string(stat))
-	if fields[2] == "Z" {
-		s.t.Fatal("the server has exited, or the kernel has killed it at its memory limit")
+	resident, cpu, err := s.process.Usage()
+	if err != nil {
+		s.t.Fatalf("the server has exited, or the kernel has killed it at its memory limit: %v", err)
 	}
-	var user, system, pages int64
-	_, err = fmt.Sscan(fields[13]+" "+fields[14]+" "+fields[23], &user, &system, &pages)
-	check(s.t, err)
-	return pages * int64(os.Getpagesize()), time.Duration(user+system) * 10 * time.Millisecond
+	return resident, cpu
 }
 
 // metric returns a metric without labels; 0 if the server has none of that name.

@@ -7,6 +7,7 @@ import os
 import pathlib
 import signal
 import subprocess
+import sys
 import tempfile
 import time
 import urllib.request
@@ -16,9 +17,10 @@ from typing import Any
 
 from neo4j import Driver, GraphDatabase
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
+from server_process import BINARY as BINARY, ROOT as ROOT, Process, start_server
+
 PORT = int(os.environ.get("CLUSTER_PORT", "23000"))
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-BINARY = os.environ.get("GRATICULE", str(ROOT / "bin" / "graticule"))
 REGIONS = ("eu", "us", "ap")
 RTT_MS = {frozenset(("eu", "us")): 40, frozenset(("eu", "ap")): 80, frozenset(("us", "ap")): 120}
 
@@ -32,7 +34,7 @@ class Server:
     region: str
     port: int  # Bolt; HTTP and the cluster port follow
     folder: pathlib.Path
-    process: subprocess.Popen[bytes] | None = None
+    process: Process | None = None
 
     def address(self, offset: int = 0) -> str:
         return f"127.0.0.1:{self.port + offset}"
@@ -151,12 +153,9 @@ class Cluster:
             "dbms.security.auth_enabled": "false",
             "initial.dbms.automatically_enable_free_servers": "true",
         } | self.settings
-        command = [BINARY, "server", "--data", str(server.folder), *(f"--set={k}={v}" for k, v in settings.items())]
-        with self.log(server).open("a") as log:
-            server.process = subprocess.Popen(command, stdout=log, stderr=subprocess.STDOUT)
+        server.process = start_server(self.log(server), "--data", server.folder, settings=settings)
 
     def kill(self, server: Server) -> None:
         if server.process:
-            server.process.send_signal(signal.SIGKILL)
-            server.process.wait()
+            server.process.stop(signal.SIGKILL)
             server.process = None

@@ -76,7 +76,7 @@ func (r *run) directoryCases() {
 	check(os.Mkdir(dir, 0o700))
 	conf := r.write("cases.conf", strings.ReplaceAll(casesConf, "DIR", dir))
 	must(r.output(nil, "slapadd", "-q", "-f", conf, "-l", r.write("cases.ldif", casesLDIF())))
-	slapd := r.start("cases-slapd", nil, "slapd", "-d", "0", "-f", conf, "-h", "ldap://"+address)
+	slapd := r.startProvider("cases-slapd", "slapd", "-d", "0", "-f", conf, "-h", "ldap://"+address)
 	defer slapd.stop()
 	slapd.await(func() bool {
 		c, err := net.Dial("tcp", address)
@@ -116,7 +116,7 @@ dbms.security.ldap.authorization.nested_groups_search_filter=(&(objectClass=grou
 	r.endsWithTheAccount(s, address, "lena", "pwdAccountLockedTime", "000001010000Z")
 	r.endsWithTheAccount(s, address, "dora", "", "")
 	s.stop()
-	checkNoSecrets(s.log, s.logs+"/security.log", s.logs+"/query.log")
+	checkNoSecrets(s.Log(), s.logs+"/security.log", s.logs+"/query.log")
 	passed("a locked account ends its job like a deleted one")
 }
 
@@ -138,7 +138,7 @@ func (r *run) endsWithTheAccount(s server, directory, user, attribute, value str
 		if time.Now().After(deadline) {
 			panic("the job of " + user + " goes on")
 		}
-		for line := range strings.Lines(string(must(os.ReadFile(s.log)))) {
+		for line := range strings.Lines(string(must(os.ReadFile(s.Log())))) {
 			if strings.Contains(line, "job failed") && strings.Contains(line, "ldap:"+user) && strings.Contains(line, "AuthorizationExpired") {
 				return true
 			}

@@ -15,6 +15,8 @@ import (
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 	"golang.org/x/sync/errgroup"
+
+	"graticule/internal/testing/process"
 )
 
 const binary = "bin/graticule"
@@ -47,7 +49,7 @@ func passed(what string) { fmt.Println("ok ", what) }
 
 // server is a Graticule server.
 type server struct {
-	*process
+	*service
 	bolt, http, logs string
 }
 
@@ -76,10 +78,13 @@ dbms.security.ldap.authentication.user_dn_template=uid={0},ou=users,`+base+`
 dbms.security.ldap.authorization.user_search_base=`+base+`
 dbms.security.ldap.authorization.group_to_role_mapping="`+analysts+`"=editor;"`+employees+`"=reader
 `+ldapSettings)
-	s.process = r.start(name, []string{
-		"NEO4J_AUTH=neo4j/" + nativePassword, "OTEL_TRACES_EXPORTER=console", "OTEL_TRACES_SAMPLER=always_on",
-		"NEO4J_dbms_security_ldap_authorization_system__password_FILE=" + r.write("search-password", searchPassword+"\n"),
-	}, binary, "server", "--config", conf, "--log-level=debug")
+	env := append(os.Environ(),
+		"NEO4J_AUTH=neo4j/"+nativePassword, "OTEL_TRACES_EXPORTER=console", "OTEL_TRACES_SAMPLER=always_on",
+		"NEO4J_dbms_security_ldap_authorization_system__password_FILE="+r.write("search-password", searchPassword+"\n"),
+	)
+	s.service = r.adopt(process.Server{
+		Binary: binary, Args: []string{"--config", conf, "--log-level=debug"}, Env: env, Log: r.logFile(name),
+	}.Start())
 	s.await(answers("http://" + http + "/ready"))
 	return s
 }
@@ -114,7 +119,7 @@ dbms.security.ldap.authorization.nested_groups_search_filter=(&(objectClass=grou
 		settings := must(r.output([]string{"NEO4J_USERNAME=neo4j", "NEO4J_PASSWORD=" + nativePassword},
 			binary, "shell", "-a", "bolt://"+each.bolt, "SHOW SETTINGS YIELD *; SHOW USERS WITH AUTH; SHOW TRANSACTIONS YIELD *;"))
 		each.stop()
-		checkNoSecrets(r.write("show.out", settings), each.log, each.logs+"/security.log", each.logs+"/query.log")
+		checkNoSecrets(r.write("show.out", settings), each.Log(), each.logs+"/security.log", each.logs+"/query.log")
 	}
 	passed("no token or password in a log, a span or SHOW")
 }

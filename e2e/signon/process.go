@@ -10,13 +10,15 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"graticule/internal/testing/process"
 )
 
 // run is one run of the test.
 type run struct {
 	ctx     context.Context
 	dir     string
-	started []*process
+	started []*service
 }
 
 func check(err error) {
@@ -53,52 +55,26 @@ func (r *run) output(env []string, program string, args ...string) (string, erro
 	return string(out), err
 }
 
-// process is a server.
-type process struct {
-	ctx   context.Context
-	cmd   *exec.Cmd
-	log   string
-	ended chan struct{}
+// service is a server or an identity provider, which is stopped at the end of the run at the latest.
+type service struct {
+	*process.Process
+	ctx context.Context
 }
 
-func (r *run) start(name string, env []string, program string, args ...string) *process {
-	p := &process{ctx: r.ctx, cmd: exec.Command(program, args...), log: filepath.Join(r.dir, name+".out"), ended: make(chan struct{})}
-	log := must(os.Create(p.log))
-	defer log.Close()
-	p.cmd.Env, p.cmd.Stdout, p.cmd.Stderr = append(os.Environ(), env...), log, log
-	p.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // Keycloak's script starts children
-	check(p.cmd.Start())
-	go func() {
-		_ = p.cmd.Wait() // await reports an early end
-		close(p.ended)
-	}()
-	r.started = append(r.started, p)
-	return p
+func (r *run) logFile(name string) string { return filepath.Join(r.dir, name+".out") }
+
+func (r *run) adopt(p *process.Process, err error) *service {
+	s := &service{must(p, err), r.ctx}
+	r.started = append(r.started, s)
+	return s
 }
 
-func (p *process) await(ready func() bool) {
-	for !ready() {
-		select {
-		case <-time.After(100 * time.Millisecond):
-			continue
-		case <-p.ended:
-		case <-p.ctx.Done():
-		}
-		panic(fmt.Errorf("%s has not started:\n%s", p.cmd.Path, must(os.ReadFile(p.log))))
-	}
+func (r *run) startProvider(name, program string, args ...string) *service {
+	cmd := exec.Command(program, args...)
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // Keycloak's script starts children
+	return r.adopt(process.Start(cmd, r.logFile(name)))
 }
 
-func (p *process) stop() {
-	for _, signal := range []syscall.Signal{syscall.SIGTERM, syscall.SIGKILL} {
-		select {
-		case <-p.ended:
-			return
-		default:
-			_ = syscall.Kill(-p.cmd.Process.Pid, signal) // it may have ended since
-		}
-		select {
-		case <-p.ended:
-		case <-time.After(20 * time.Second):
-		}
-	}
-}
+func (s *service) await(ready func() bool) { check(s.Await(s.ctx, ready)) }
+
+func (s *service) stop() { s.Shutdown(20 * time.Second) }

@@ -108,7 +108,7 @@ func (r *run) realProviders(keycloakHome, console string) providers {
 	check(os.RemoveAll(filepath.Join(keycloakHome, "data")))
 	check(os.MkdirAll(filepath.Join(keycloakHome, "data/import"), 0o755))
 	check(os.WriteFile(filepath.Join(keycloakHome, "data/import/corp-realm.json"), []byte(strings.ReplaceAll(realm, "CONSOLE", console)), 0o600))
-	keycloak := r.start("keycloak", nil, filepath.Join(keycloakHome, "bin/kc.sh"),
+	keycloak := r.startProvider("keycloak", filepath.Join(keycloakHome, "bin/kc.sh"),
 		"start-dev", "--import-realm", "--http-host=127.0.0.1", "--http-port="+port)
 
 	issuer, certificate := "http://"+address+"/realms/corp", idp.NewCertificate()
@@ -120,7 +120,7 @@ func (r *run) realProviders(keycloakHome, console string) providers {
 	check(os.Mkdir(filepath.Join(r.dir, "ldap"), 0o700))
 	conf := r.write("slapd.conf", strings.ReplaceAll(slapdConf, "DIR", r.dir))
 	must(r.output(nil, "slapadd", "-f", conf, "-l", r.write("directory.ldif", ldif)))
-	slapd := r.start("slapd", nil, "slapd", "-d", "0", "-f", conf, "-h", fmt.Sprintf("ldap://%s ldaps://%s", p.ldap, p.ldaps))
+	slapd := r.startProvider("slapd", "slapd", "-d", "0", "-f", conf, "-h", fmt.Sprintf("ldap://%s ldaps://%s", p.ldap, p.ldaps))
 	slapd.await(func() bool {
 		c, err := net.Dial("tcp", p.ldap)
 		return err == nil && c.Close() == nil

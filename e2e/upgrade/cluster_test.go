@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -16,6 +15,7 @@ import (
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
 
 	"graticule/internal/testing/freeport"
+	"graticule/internal/testing/process"
 )
 
 const (
@@ -37,7 +37,7 @@ type server struct {
 	name, dir                 string
 	bolt, http, clusterListen string
 	settings                  []string
-	process                   *exec.Cmd
+	process                   *process.Process
 }
 
 // newCluster prepares servers without starting them. They have no cluster secret, like the shortest configuration.
@@ -75,33 +75,25 @@ func newCluster(t testing.TB, primaries, secondaries int) []*server {
 	return servers
 }
 
-func (s *server) command(ctx context.Context, binary string, settings ...string) *exec.Cmd {
-	cmd := exec.CommandContext(ctx, binary, "server", "--data", filepath.Join(s.dir, "data"))
-	for _, setting := range append(settings, s.settings...) {
-		cmd.Args = append(cmd.Args, "--set", setting)
+func (s *server) command(binary string, settings ...string) process.Server {
+	return process.Server{
+		Binary: binary, Args: []string{"--data", filepath.Join(s.dir, "data")}, Settings: append(settings, s.settings...),
+		Env: []string{"NEO4J_AUTH=neo4j/" + password}, Dir: s.dir, Log: filepath.Join(s.dir, "log"),
 	}
-	cmd.Dir, cmd.Env = s.dir, []string{"NEO4J_AUTH=neo4j/" + password}
-	return cmd
 }
 
 func (s *server) start(binary string, settings ...string) {
-	log, err := os.OpenFile(filepath.Join(s.dir, "log"), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
-	if err != nil {
+	var err error
+	if s.process, err = s.command(binary, settings...).Start(); err != nil {
 		s.t.Fatal(err)
 	}
-	cmd := s.command(context.Background(), binary, settings...)
-	cmd.Stdout, cmd.Stderr = log, log
-	if err := errors.Join(cmd.Start(), log.Close()); err != nil {
-		s.t.Fatal(err)
-	}
-	s.process = cmd
 }
 
 func (s *server) stop(signal syscall.Signal) {
 	if s.process == nil {
 		return
 	}
-	if err := errors.Join(s.process.Process.Signal(signal), s.process.Wait()); err != nil && signal != syscall.SIGKILL {
+	if err := s.process.Stop(signal); err != nil && signal != syscall.SIGKILL {
 		s.t.Errorf("stop %s: %v", s.name, err)
 	}
 	s.process = nil

@@ -2,10 +2,7 @@ package upgrade
 
 import (
 	"fmt"
-	"os"
 	"slices"
-	"strconv"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -93,15 +90,11 @@ func (c *counters) round(b *testing.B, statement string) time.Duration {
 // cpuTicks returns the user and system time of all servers, or 0 where there is no /proc.
 func (c *counters) cpuTicks() (ticks float64) {
 	for _, s := range c.servers {
-		stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", s.process.Process.Pid))
+		_, cpu, err := s.process.Usage()
 		if err != nil {
 			return 0
 		}
-		fields := strings.Fields(string(stat[strings.LastIndexByte(string(stat), ')')+1:]))
-		for _, field := range fields[11:13] {
-			n, _ := strconv.ParseFloat(field, 64) // the kernel writes numbers
-			ticks += n
-		}
+		ticks += float64(cpu / (10 * time.Millisecond))
 	}
 	return ticks
 }

@@ -159,7 +159,7 @@ func TestSingleServerUpgradeIsFinalOnceTheLevelRises(t *testing.T) {
 
 	ctx, cancel := context.WithTimeout(t.Context(), timeout)
 	defer cancel()
-	if out, err := s.command(ctx, released).CombinedOutput(); ctx.Err() != nil || !strings.Contains(string(out), "newer version") {
+	if out, err := s.command(released).Command(ctx).CombinedOutput(); ctx.Err() != nil || !strings.Contains(string(out), "newer version") {
 		t.Errorf("the release did not refuse a folder of level %s: %v\n%s", currentLevel, err, out)
 	}
 	s.start(current)
