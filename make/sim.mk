@@ -1,7 +1,7 @@
-SIM = go test ./internal/testing/sim -count=1 -timeout 0 -v -run '^TestSimulation$$' -args -failures $(abspath build/sim)
+SIM = go test ./internal/testing/sim -count=1 -timeout 0 -v -run '^TestSimulation$$' -args -failures "$(CURDIR)/build/sim"
 
 .PHONY: sim
-sim: ## random schedules at simulated clusters: [SEED=1 RUNS=100 WITH=text SHRINK=false], or SCHEDULE=file [LOG=1]
-	@mkdir -p build/sim
-	$(SIM) -seed $(or $(SEED),1) -runs $(or $(RUNS),$(if $(SCHEDULE),1,100)) -with '$(WITH)' -shrink=$(or $(SHRINK),true) \
-		$(if $(SCHEDULE),-schedule $(abspath $(SCHEDULE))) $(if $(LOG),-log) $(ARGS)
+sim: ## random schedules at simulated clusters: [SEED=1 RUNS=100 WITH=text SHRINK=false], or SCHEDULE=file [LOG=1 SHRINK=true]
+	$(SIM) -seed $(or $(SEED),1) -runs $(or $(RUNS),$(if $(SCHEDULE),1,100)) -with "$$WITH" \
+		-shrink=$(or $(SHRINK),$(if $(SCHEDULE),false,true)) \
+		$(if $(SCHEDULE),-schedule "$(if $(filter /%,$(firstword $(SCHEDULE))),,$(CURDIR)/)$$SCHEDULE") $(if $(LOG),-log) $(ARGS)

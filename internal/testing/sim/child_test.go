@@ -8,9 +8,11 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"regexp"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -41,14 +43,32 @@ const inconclusive = "inconclusive"
 
 var failureLine = regexp.MustCompile(`(?s)SIMULATION FAILED (\S+): (.*)`)
 
+func interruptions() []os.Signal { return []os.Signal{syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP} }
+
+// interruptible returns a context that a signal ends, so that playInChild can remove its child and its folder.
+func interruptible(t *testing.T) context.Context {
+	ctx, stop := signal.NotifyContext(t.Context(), slices.DeleteFunc(interruptions(), signal.Ignored)...)
+	t.Cleanup(stop)
+	return ctx
+}
+
+// interrupted reports whether a signal has ended a child. Ctrl-C may reach it before it reaches this process.
+func interrupted(child *os.ProcessState) bool {
+	if child == nil {
+		return false
+	}
+	status := child.Sys().(syscall.WaitStatus)
+	return status.Signaled() && slices.Contains(interruptions(), os.Signal(status.Signal()))
+}
+
 // playInChild runs a schedule in a process of its own, on one core.
-func playInChild(s schedule) (v verdict) {
+func playInChild(ctx context.Context, s schedule) (v verdict) {
 	dir, err := os.MkdirTemp(simhost.MemoryFolder(), "graticule-sim-")
 	if err != nil {
 		return verdict{kind: "simulator", message: err.Error()}
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
-	child := exec.Command(os.Args[0], "-test.run=^TestChild$", "-test.timeout=0", "-test.cpuprofile="+*childProfile)
+	child := exec.CommandContext(ctx, os.Args[0], "-test.run=^TestChild$", "-test.timeout=0", "-test.cpuprofile="+*childProfile)
 	child.Env = append(simhost.BucketEnvironment(),
 		"GOMAXPROCS=1", "TMPDIR="+dir, folderVariable+"="+dir, scheduleVariable+"="+s.String())
 	out, err := child.CombinedOutput()
@@ -61,6 +81,8 @@ func playInChild(s schedule) (v verdict) {
 	case m != nil:
 		v.kind, v.message = m[1], m[2]
 	case err == nil:
+	case ctx.Err() != nil || interrupted(child.ProcessState):
+		v.kind, v.message = inconclusive, "the run was interrupted"
 	case strings.Contains(string(out), "blocked goroutines remain"):
 		v.kind, v.message = "leak", string(out)
 	case strings.Contains(string(out), "DATA RACE"):

@@ -30,6 +30,8 @@
 // # Running
 //
 // `make sim SEED=1 RUNS=100` draws schedules; `make sim SCHEDULE=file LOG=1` plays one and prints the servers' logs.
-// Those in testdata are played by `make test`. Each runs in a child process, so a panic or a standing clock costs one
+// With RUNS=10 it counts how often the file fails, and with SHRINK=true it shrinks it.
+//
+// `make test` plays the files in testdata. Each run is a child process, so a panic or a standing clock costs one
 // run. The clock stands when a goroutine waits for a mutex whose holder waits for time; the child then prints the stacks.
 package sim

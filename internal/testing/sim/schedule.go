@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -41,14 +42,16 @@ func (c choices) draw(random *rand.Rand) args {
 	return a
 }
 
-// complete adds the defaults. It refuses unknown names and values, except that any duration may replace another.
+// complete adds the defaults. It refuses unknown names and values, except that any duration may replace
+// another. A negative one needs a negative one among the choices.
 func (c choices) complete(a args) error {
 	for name, value := range a {
 		known := strings.Fields(c[name])
 		if len(known) == 0 {
 			return fmt.Errorf("unknown argument %q", name)
 		}
-		if !slices.Contains(known, value) && (!isDuration(known[0]) || !isDuration(value)) {
+		replaces := isDuration(known[0]) && isDuration(value) && (value[0] != '-' || strings.Contains(c[name], "-"))
+		if !slices.Contains(known, value) && !replaces {
 			return fmt.Errorf("%s=%s: expected one of %v", name, value, slices.Compact(known))
 		}
 	}
@@ -97,7 +100,7 @@ func (s schedule) String() string {
 
 // parse reads what String writes. A # begins a comment.
 func parse(text string) (s schedule, _ error) {
-	for i, row := range strings.Split(text, "\n") {
+	for i, row := range strings.Split(strings.TrimPrefix(text, "\ufeff"), "\n") {
 		row, _, _ = strings.Cut(row, "#")
 		words := strings.Fields(row)
 		if len(words) == 0 {
@@ -105,7 +108,10 @@ func parse(text string) (s schedule, _ error) {
 		}
 		l := line{words[0], args{}}
 		for _, word := range words[1:] {
-			name, value, _ := strings.Cut(word, "=")
+			name, value, ok := strings.Cut(word, "=")
+			if _, repeated := l.args[name]; repeated || !ok {
+				return s, fmt.Errorf("line %d: %q: expected NAME=VALUE, and each name once", i+1, word)
+			}
 			l.args[name] = value
 		}
 		if err := s.add(l); err != nil {
@@ -118,25 +124,43 @@ func parse(text string) (s schedule, _ error) {
 	return s, nil
 }
 
+// add refuses a step without its feature, which would do nothing and pass.
 func (s *schedule) add(l line) error {
-	if l.name == "world" {
-		names, seed := l.args["features"], l.args["seed"]
-		for _, name := range l.args.list("features") {
-			if features[name] == nil {
-				return fmt.Errorf("unknown feature %q", name)
-			}
-		}
-		delete(l.args, "features")
-		delete(l.args, "seed")
-		err := worldChoices.complete(l.args)
-		s.world, l.args["features"], l.args["seed"] = l.args, names, seed
-		return err
-	}
-	if steps[l.name] == nil {
-		return fmt.Errorf("unknown step %q", l.name)
+	st := steps[l.name]
+	switch {
+	case l.name == "world":
+		return s.setWorld(l.args)
+	case st == nil:
+		return fmt.Errorf("unknown step %q; there are %v", l.name, slices.Sorted(maps.Keys(steps)))
+	case s.world == nil:
+		return fmt.Errorf("no line begins with %q before this step", "world")
+	case st.needs != "" && !slices.Contains(s.world.list("features"), st.needs):
+		return fmt.Errorf("the step %s needs the feature %s", l.name, st.needs)
 	}
 	s.steps = append(s.steps, l)
-	return steps[l.name].args.complete(l.args)
+	return st.args.complete(l.args)
+}
+
+func (s *schedule) setWorld(a args) error {
+	if s.world != nil {
+		return errors.New("a schedule has only one world")
+	}
+	names, seed := a["features"], a["seed"]
+	if _, err := strconv.ParseUint(seed, 10, 64); seed != "" && err != nil {
+		return fmt.Errorf("seed=%s: expected a number", seed)
+	}
+	for _, name := range a.list("features") {
+		if f := features[name]; f == nil {
+			return fmt.Errorf("unknown feature %q; there are %v", name, slices.Sorted(maps.Keys(features)))
+		} else if f.needs != "" && !slices.Contains(a.list("features"), f.needs) {
+			return fmt.Errorf("the feature %s needs the feature %s", name, f.needs)
+		}
+	}
+	delete(a, "features")
+	delete(a, "seed")
+	err := worldChoices.complete(a)
+	s.world, a["features"], a["seed"] = a, names, seed
+	return err
 }
 
 // stepsPerSchedule is small: most faults take two or three steps, and short schedules shrink quickly.

@@ -27,11 +27,18 @@ func TestASeedGivesOneScheduleWhichSurvivesItsText(t *testing.T) {
 
 func TestMistakesInAScheduleAreNamed(t *testing.T) {
 	for text, want := range map[string]string{
-		"crash":                    `no line begins with "world"`,
-		"world\n\nexplode":         `line 3: unknown step "explode"`,
-		"world features=magic":     `unknown feature "magic"`,
-		"world\ncrash how=gently":  "how=gently: expected one of",
-		"world\ncrash machine=one": `unknown argument "machine"`,
+		"crash":                     `no line begins with "world"`,
+		"world\n\nexplode":          `line 3: unknown step "explode"`,
+		"world features=magic":      `unknown feature "magic"`,
+		"world\ncrash how=gently":   "how=gently: expected one of",
+		"world\ncrash machine=one":  `unknown argument "machine"`,
+		"world\npromote":            "the step promote needs the feature standby",
+		"world features=standby":    "the feature standby needs the feature archive",
+		"world\nworld":              "line 2: a schedule has only one world",
+		"world seed=abc":            "seed=abc: expected a number",
+		"world servers 3":           `"servers": expected NAME=VALUE`,
+		"world servers=3 servers=5": "each name once",
+		"world\ncrash for=-2s":      "for=-2s: expected one of",
 	} {
 		if _, err := parse(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v", text, err)
@@ -50,6 +57,20 @@ func TestShrinkingKeepsOnlyWhatTheFailureNeeds(t *testing.T) {
 	}
 	small := shrink(s, func(s schedule) bool { return has(s, "bucket-outage") && has(s, "crash") && s.world["servers"] == "5" })
 	if len(small.steps) != 2 || small.world["features"] != "archive" || small.world["latency"] != "10ms" {
+		t.Errorf("shrunk to\n%s", small)
+	}
+}
+
+func TestShrinkingDropsAStepThatOnlyTheLargerWorldNeeds(t *testing.T) {
+	s, err := parse("world servers=5 features=archive\ncrash\nbucket-outage")
+	if err != nil {
+		t.Fatal(err)
+	}
+	small := shrink(s, func(s schedule) bool {
+		text := s.String()
+		return strings.Contains(text, "crash") && (s.world["servers"] == "3" || strings.Contains(text, "bucket-outage"))
+	})
+	if len(small.steps) != 1 || small.world["features"] != "" {
 		t.Errorf("shrunk to\n%s", small)
 	}
 }

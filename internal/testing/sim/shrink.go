@@ -6,9 +6,23 @@ import (
 	"strings"
 )
 
-// shrink returns a smaller schedule for which fails still holds. It drops steps, then features, then tries the default
-// of each of the world's arguments.
+// shrink returns a smaller schedule for which fails still holds. A simpler world may need fewer steps, and fewer steps
+// a simpler world, so it goes on until neither changes.
 func shrink(s schedule, fails func(schedule) bool) schedule {
+	tried := map[string]bool{}
+	failsIfNew := func(s schedule) bool {
+		known := tried[s.String()]
+		tried[s.String()] = true
+		return !known && fails(s)
+	}
+	for before := ""; before != s.String(); {
+		before = s.String()
+		s = simplifyWorld(dropSteps(s, failsIfNew), failsIfNew)
+	}
+	return s
+}
+
+func dropSteps(s schedule, fails func(schedule) bool) schedule {
 	for size := max(len(s.steps)/2, 1); size > 0; size /= 2 {
 		for at := len(s.steps) - size; at >= 0; at -= size {
 			if smaller := (schedule{s.world, slices.Delete(slices.Clone(s.steps), at, at+size)}); fails(smaller) {
@@ -16,6 +30,11 @@ func shrink(s schedule, fails func(schedule) bool) schedule {
 			}
 		}
 	}
+	return s
+}
+
+// simplifyWorld drops features, and then tries the default of each of the world's arguments.
+func simplifyWorld(s schedule, fails func(schedule) bool) schedule {
 	try := func(name, value string) {
 		world := maps.Clone(s.world)
 		if world[name] = value; s.world[name] != value && fails(schedule{world, s.steps}) {
