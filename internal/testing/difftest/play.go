@@ -30,6 +30,8 @@ const (
 type Config struct {
 	// Neo gives a client of a real Neo4j; each goroutine takes one.
 	Neo func() cases.Database
+	// Strict allows no difference. The rules that allow some are about Neo4j, so they do not hold for another oracle.
+	Strict bool
 	// Engine is what is compared with it; safe for concurrent reads.
 	Engine cases.Database
 	Seed   uint64
@@ -292,7 +294,7 @@ func (p *player) compare(ctx context.Context, neo cases.Database, s *Statement) 
 		}
 	}
 	var allowed *rule
-	if class != "" && !strings.HasPrefix(class, statusClass) {
+	if class != "" && !p.Strict && !strings.HasPrefix(class, statusClass) {
 		if allowed, err = p.allowed(ctx, neo, s, class, theirs, ours); err != nil {
 			return nil, err
 		}

@@ -49,7 +49,7 @@ func main() {
 	if *plain {
 		oracle := difftest.Plain(*seed)
 		defer oracle.Close()
-		c.Neo = func() cases.Database { return oracle }
+		c.Neo, c.Strict = func() cases.Database { return oracle }, true
 	}
 	var good bool
 	var err error
