@@ -157,3 +157,15 @@ func (a *answering) Reset(context.Context, []cases.Import) error { return nil }
 func (a *answering) Run(_ context.Context, text string, _ *graph.Map, _ bool) (*cases.Answer, error) {
 	return &cases.Answer{Columns: []string{"x"}, Rows: [][]graph.Value{{graph.Int(a.of(text))}}}, nil
 }
+
+func TestNoRuleAllowsAnInternalFailureOfOurs(t *testing.T) {
+	failing := func(code string) *cases.Answer { return &cases.Answer{Failure: &cases.Failure{Code: code}} }
+	neo := failing("Neo.DatabaseError.General.UnknownError")
+	for code, allowed := range map[string]bool{
+		"Neo.ClientError.Statement.SyntaxError": true, "Neo.DatabaseError.Statement.ExecutionFailed": false, "panic": false,
+	} {
+		if r := explain(&Statement{}, "code", neo, failing(code)); (r != nil) != allowed {
+			t.Errorf("%s: allowed should be %v", code, allowed)
+		}
+	}
+}

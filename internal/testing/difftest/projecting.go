@@ -194,6 +194,7 @@ func (g *gen) aggregate(sc scope) item {
 		k := one(g.random, append(scalars, kNode, kAny)...)
 		it.text, it.kind = fmt.Sprintf("count(%s%s)", distinct, of(k)), kInt
 	case 4, 5:
+		g.st.Inexact = g.st.Inexact || number == kFloat // the rounding depends on the order of the rows
 		it.text, it.kind = fmt.Sprintf("sum(%s%s)", distinct, of(number)), number
 	case 6:
 		g.st.Inexact = true

@@ -21,7 +21,7 @@ type rule struct {
 var rules = []rule{
 	{"internal failure", "Neo4j fails by itself (its code says so: Neo.DatabaseError, or its message speaks of slots), for example on count(*) in the WHERE of a MATCH; we give an answer, or an error that names the mistake",
 		func(_ *Statement, _ string, neo, _ *cases.Answer) bool {
-			return neo.Failure != nil && (strings.HasPrefix(neo.Failure.Code, "Neo.DatabaseError.") || strings.HasPrefix(neo.Failure.Message, "Expected to find a node at ref slot"))
+			return failsInternally(neo) || neo.Failure != nil && strings.HasPrefix(neo.Failure.Message, "Expected to find a node at ref slot")
 		}},
 	{"aggregate in WHERE", "Neo4j finds only when a row comes to it that count(*) in the WHERE of a MATCH cannot be computed; we refuse the statement",
 		func(s *Statement, _ string, neo, ours *cases.Answer) bool {
@@ -488,8 +488,16 @@ func replaced(old, new string) func(string) string {
 
 var withoutNaNs = strings.NewReplacer("0.0 / 0.0", "7.25", "log(", "abs(", "log10(", "abs(", "sqrt(", "abs(", "asin(", "abs(", "acos(", "abs(").Replace
 
-// explain gives the first rule that allows a difference, nil for none.
+// failsInternally tells whether an answer blames the database rather than the statement.
+func failsInternally(a *cases.Answer) bool {
+	return a.Failure != nil && (strings.HasPrefix(a.Failure.Code, "Neo.DatabaseError.") || a.Failure.Code == "panic")
+}
+
+// explain gives the first rule that allows a difference, nil for none. No rule allows an internal failure of ours.
 func explain(s *Statement, class string, neo, ours *cases.Answer) *rule {
+	if failsInternally(ours) {
+		return nil
+	}
 	for i := range rules {
 		if rules[i].holds(s, class, neo, ours) {
 			return &rules[i]
