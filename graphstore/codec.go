@@ -195,8 +195,12 @@ func (r *reader) value(depth int) graph.Value {
 	case graph.KindDateTime:
 		s := r.varint()
 		n := int32(r.varint())
-		zone := &graph.Zone{Offset: int32(r.varint())}
-		if zone.Name = r.string(); zone.Name != "" {
+		offset, name := int32(r.varint()), r.string()
+		if offset == 0 && name == "" {
+			return graph.DateTimeOf(s, n, zeroOffset)
+		}
+		zone := &graph.Zone{Offset: offset, Name: name}
+		if name != "" {
 			loc, err := temporal.Load(zone.Name)
 			if err != nil {
 				r.err = fmt.Errorf("%w: load time zone %q: %w", errUndecodable, zone.Name, err)
@@ -376,3 +380,6 @@ func orderClass(v graph.Value) byte {
 	}
 	return b[0]
 }
+
+// zeroOffset is the zone of most stored times. Zones never change, so values share it.
+var zeroOffset = &graph.Zone{}

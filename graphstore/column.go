@@ -69,8 +69,8 @@ func (tx *Tx) NodeColumn(ids []graph.NodeID, key graph.KeyID, out *graph.Column)
 	}
 	out.Bits = slices.Grow(out.Bits, len(ids))
 	for gathers := true; len(ids) > 0; {
-		if gathers && len(out.Bits) > 0 && !out.Boxed && !out.Mixed && scattered(ids) {
-			n := tx.gatherBits(ids, key, out)
+		if gathers && out.Len() > 0 && scattered(ids) {
+			n := tx.gather(ids, key, out)
 			ids, gathers = ids[n:], n > 0
 			continue
 		}

@@ -1,6 +1,8 @@
 package graphstore
 
 import (
+	"slices"
+
 	"graticule/graph"
 	"graticule/graphstore/internal/paged"
 )
@@ -8,10 +10,10 @@ import (
 // scattered guesses whether there are several ids in no order.
 func scattered(ids []graph.NodeID) bool { return len(ids) >= 4 && ids[3]-ids[0] > paged.SpanSize }
 
-// gatherBits is appendBits for scattered ids. It finds some columns first and then reads them, so that the cache misses
-// overlap.
-func (tx *Tx) gatherBits(ids []graph.NodeID, key graph.KeyID, out *graph.Column) int {
-	var columns [64]column
+// gather appends the values of some of the scattered ids, and returns their number. It finds some columns first and then
+// reads them, so that the cache misses overlap.
+func (tx *Tx) gather(ids []graph.NodeID, key graph.KeyID, out *graph.Column) int {
+	var columns [gatherMax]column
 	ids = ids[:min(len(ids), len(columns))]
 	if tx.columns == nil {
 		tx.columns = new(columnTables)
@@ -33,6 +35,10 @@ func (tx *Tx) gatherBits(ids []graph.NodeID, key graph.KeyID, out *graph.Column)
 			break
 		}
 	}
+	if out.Boxed || out.Mixed {
+		tx.gatherValues(columns[:len(ids)], ids, key, out)
+		return len(ids)
+	}
 	n, bits := 0, out.Bits[len(out.Bits):][:len(ids)]
 	for want := out.Kind; n < len(ids); n++ {
 		kind, word := columns[n].at(ids[n])
@@ -43,6 +49,36 @@ func (tx *Tx) gatherBits(ids []graph.NodeID, key graph.KeyID, out *graph.Column)
 	}
 	out.Bits = out.Bits[:len(out.Bits)+n]
 	return n
+}
+
+const gatherMax = 64
+
+// gatherValues appends the value of each node from its column. It touches all of them before it decodes one.
+func (tx *Tx) gatherValues(columns []column, ids []graph.NodeID, key graph.KeyID, out *graph.Column) {
+	var kinds [gatherMax]graph.Kind
+	var words [gatherMax]uint64
+	var room [gatherMax]graph.NodeID
+	long := room[:0] // whose values are only in their rows
+	for i, id := range ids {
+		kinds[i], words[i] = columns[i].at(id)
+	}
+	for i, id := range ids {
+		if kinds[i] == kindOther && words[i] == 0 {
+			long = append(long, id)
+		} else if kinds[i] == kindOther {
+			kinds[i] = graph.Kind(columns[i][words[i]>>8])
+		}
+	}
+	for some := range slices.Chunk(long, paged.PrefetchMax) {
+		paged.Prefetch(&tx.state.nodes.Table, some)
+	}
+	for i, id := range ids {
+		if kinds[i] == graph.KindNull {
+			out.Append(graph.Null)
+		} else {
+			out.Append(tx.columnValue(columns[i], id, key))
+		}
+	}
 }
 
 // columnTables spares a transaction that reads many scattered nodes the walk through the directory for each.
