@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"graticule/cypher"
+	"graticule/cypher/exec"
 )
 
 // newClients returns 300 clients with an index, as many bills without one, and a hub with the id 0.
@@ -62,6 +63,11 @@ func TestNoSpellingMakesAProduct(t *testing.T) {
 		"MATCH (c:Client) OPTIONAL MATCH (b:Bill) WHERE toLower(b.mail) = c.mail + '0' RETURN count(b), count(*)",
 		"MATCH (c:Client) WHERE NOT EXISTS { MATCH (b:Bill) WHERE b.no = c.id * 2 } SET c.odd = true RETURN count(*)",
 		"MATCH (c:Client) CALL (c) { MATCH (b:Bill {no: c.id}) RETURN count(b) AS n } RETURN sum(n)",
+		"MATCH (c:Client), (b:Bill) WHERE (b)-[:TO]->(c) RETURN count(*)",
+		"MATCH (c:Client) OPTIONAL MATCH (b:Bill)-[:TO]->(d) WHERE b.no + d.id = c.id RETURN count(b), count(*)",
+		"MATCH (c:Client) WHERE EXISTS { MATCH (b:Bill)-[:TO]->(d) WHERE b.no + d.id = c.id } RETURN count(*)",
+		"MATCH (c:Client) WHERE c.id < COUNT { MATCH (b:Bill) WHERE b.no % 2 = 0 } RETURN count(*)",
+		"MATCH (c:Client) CALL () { MATCH (b:Bill) RETURN max(b.no) AS most } RETURN sum(most)",
 		"UNWIND range(1, 300) AS i MATCH ()-[r:PAYS {n: i}]->() RETURN count(r)",
 		"MATCH (c:Client) RETURN c.id, [(c)-[:PAYS*1..5]-(x) | x.id][0] >= 0 AS near ORDER BY c.mail LIMIT 2",
 		"MATCH (c:Client), (hub:Client {id: 0}) WHERE EXISTS { (hub)-[:SENT]->(:Bill)-[:TO]->()-[:CHILD]->(c) } RETURN count(*)",
@@ -160,5 +166,113 @@ func TestASortKeyNamesTheColumnThatHidesAVariable(t *testing.T) {
 		if got := mustRun(t, d, query); got != "3, -3; 2, -2; 1, -1" {
 			t.Errorf("%s gives %s", query, got)
 		}
+	}
+}
+
+// A table serves all rows, so it must not be filtered by the values of the first.
+func TestATableIsNotMadeForOneRow(t *testing.T) {
+	d := newDatabase(t)
+	mustRun(t, d, "UNWIND range(0, 599) AS i CREATE (:Left {k: i % 3, v: i}), (:Right {k: i % 3, v: i})")
+	for _, match := range []string{
+		"(a:Left {k: k}), (b:Right {k: k}) WHERE a.v = b.v",
+		"(a:Left), (b:Right) WHERE a.k = k AND b.k = k AND a.v + 1 = b.v + 1",
+	} {
+		query := "UNWIND [0, 1, 2, null] AS k MATCH " + match + " RETURN count(*)"
+		if got, steps := mustRun(t, d, query), plan(d.explain(query)); got != "600" || !strings.Contains(steps, "ValueHashJoin") {
+			t.Errorf("%s gives %s by %s", query, got, steps)
+		}
+	}
+}
+
+// Each reference hides from the planner what the statement beside it shows.
+func TestJoinsWithSubqueriesKeepTheirRows(t *testing.T) {
+	m := newTangle(t, 400, 1400)
+	for _, c := range []struct{ before, condition, after, operator string }{
+		{"MATCH (c:A {k: 7}) MATCH (a:N)", "(a)-[:X]-(c)", "RETURN a.k", "NodeSemiJoin"},
+		{"MATCH (a:A), (b:B)", "(a)-[:Y]->(b)", "RETURN a.k, b.k", "NodeSemiJoin"},
+		{"MATCH (c:N {k: 9}) MATCH (a:A)-[r]->(b)", "EXISTS { (a)-[*1..2]->(c) WHERE a.v > 1 }", "RETURN a.k, r.w, b.k", "NodeSemiJoin"},
+		{"MATCH (c:N {k: 0}) MATCH (a:N)", "a.k > 0 AND EXISTS { (a)-[*0..1]-(c) WHERE 5 / a.k >= 0 }", "RETURN a.k", "NodeSemiJoin"},
+		{"MATCH (c:B) OPTIONAL MATCH (a:A)-[r:X]->(b)", "a.k + b.v = c.k", "RETURN c.k, a.k, r.w, b.k", "Optional"},
+		{"MATCH (c:B) WHERE NOT EXISTS { MATCH (a)-[r:Y]-(b:A)", "c.k = a.k * r.w + b.v", "} RETURN c.k", "Filter"},
+		{"MATCH (c:B) CALL (c) { MATCH (a)-->(b)-[:Y]->(d)", "a.k + d.k = c.k", "RETURN count(b) AS n } RETURN c.k, n", "Apply"},
+		{"UNWIND range(-20, 20) AS i MATCH (a)-[:Y]->(b)", "i * b.k <> 0 AND a.k - b.k = 4 / i", "RETURN i, count(*)", "Unwind"},
+	} {
+		query := c.before + " WHERE " + c.condition + " " + c.after
+		m.same(query, c.before+" WHERE CASE WHEN "+c.condition+" THEN true END "+c.after)
+		if len(m.answer(query)) == 0 || !m.plans(query, c.operator) {
+			t.Errorf("%s has no rows, or no %s", query, c.operator)
+		}
+	}
+}
+
+// A profiled run takes one row at a time.
+func TestChunksPassStepsThatTakeRows(t *testing.T) {
+	m := newTangle(t, 1500, 4000)
+	for _, query := range []string{
+		"MATCH (a:A)-[:X*0..2]->(b)-[:Y]-(c:B) WHERE b.v < c.v RETURN a.v, b.v, sum(c.k)",
+		"MATCH (a:A)-[:X*1..3]-(b:B) WHERE b.v > 1 RETURN a.k % 7, count(DISTINCT b)",
+		"MATCH (a:B)-[r {w: 1}]->(b)-[s]-(c) WHERE c.v = a.v RETURN a.k, r.w, s.w, c.k",
+		"MATCH (a)-[:X]->(b)-[r:Y]->(c)-[s]-(a) WHERE c.v > 1 RETURN a.k, r.w, s.w, c.k",
+		"MATCH (a)-[:Y]-(b)-[r:Y]-(c)-[s:Y]-(d)-[:Y]-(a) RETURN count(*), sum(r.w * s.w)",
+		"MATCH (a:N {k: 5})-[*1..3]-(b)--(c) WHERE NOT (a)-[:X]-(c) RETURN c.k, count(*)",
+		"MATCH (a:A)-[:X]->(b), (c:B)-[r:Y]->(d) WHERE a.k + b.k = c.k + d.k AND d.v > 1 RETURN a.v, sum(r.w)",
+		"MATCH (a:N)-[:X]->() OPTIONAL MATCH (a)-[:Y]->(:A) OPTIONAL MATCH (a)<-[:Y]-() RETURN a.v, count(*)",
+		"MATCH (a:N) OPTIONAL MATCH (a)-[:Y]->(b:B) OPTIONAL MATCH (b)-[r:X]-(c:A) RETURN a.k, count(r), count(c), count(*)",
+	} {
+		m.same(query, "PROFILE "+query)
+	}
+}
+
+func TestLimitsAndSubqueriesMoveWithoutEffect(t *testing.T) {
+	d := newClients(t)
+	for _, query := range []string{
+		"MATCH (c:Client) OPTIONAL MATCH (c)-[:CHILD]->(k) RETURN c.id AS id, k.id ORDER BY id % 100 DESC, id LIMIT 7",
+		"MATCH (c:Client) OPTIONAL MATCH (c)-[:CHILD]->(k) RETURN c.mail AS m, k IS NULL ORDER BY m DESC LIMIT 7",
+		"MATCH (c:Client)-[:CHILD]->(k) WITH c, sum(k.id) AS n ORDER BY n DESC RETURN c.id, n SKIP 2 LIMIT 3",
+		"MATCH (c:Client) OPTIONAL MATCH (c)-[r:CHILD]->(k:Client) RETURN c.id, count(k), count(r)",
+		"MATCH (c:Client) CALL (c) { MATCH (c)-[:PAYS]->(b {id: 9}) RETURN b.id + c.id AS n } RETURN *",
+		"MATCH (b:Client) CALL () { MATCH (b:Bill {no: 3}) RETURN b.mail AS m } RETURN b.id, m",
+		"MATCH (c:Client) CALL () { MATCH (b:Bill) RETURN b.no % 2 AS odd, count(*) AS n } RETURN odd, sum(n + c.id)",
+		"MATCH (c:Client) WHERE c.id IN COLLECT { MATCH (b:Bill) WHERE b.no % 50 = 0 RETURN b.no } RETURN c.id",
+		"UNWIND [1, 2, 3] AS i CALL () { CREATE (:New) RETURN COUNT { (:New) } AS n } RETURN n",
+		"UNWIND [1, 2, 3] AS i CALL () { CALL () { MATCH (n:New) RETURN count(n) AS n } CREATE (:New) RETURN n } RETURN n",
+		"MATCH (a:Client)-[:PAYS]-()-[:PAYS]-(c) WITH a, count(*) AS n SET a.reach = n RETURN sum(a.reach)",
+	} {
+		d.agree(query)
+	}
+}
+
+func TestAppendsInOneStatement(t *testing.T) {
+	d := newClients(t)
+	const rows = "UNWIND range(1, 150) AS i MATCH (n:Client {id: i % 2}) "
+	for _, update := range []string{
+		rows + "SET n.log = coalesce(n.log, []) + i RETURN sum(size(n.log))",
+		rows + "SET n.log = n.log + [i, -i], n.last = i RETURN count(*)",
+		rows + "SET n.log = n.log + CASE i WHEN 70 THEN 0.5 ELSE i END RETURN count(*)",
+		rows + "SET n.log = n.log + size(n.log) RETURN count(*)",
+		rows + "SET n.log = n.log + 1.0, n.size = size(n.log) RETURN count(*)",
+		rows + "SET n.log = coalesce(n.log, []) + CASE WHEN i <> 90 THEN i END RETURN count(*)",
+		rows + "MERGE (n)-[r:SAW]->(n) ON CREATE SET r.log = ['first'] ON MATCH SET r.log = r.log + toString(i) RETURN count(*)",
+	} {
+		var changes [2]exec.Counters
+		for i, side := range []*database{d.fast, d.plain} {
+			r, err := side.Run(t.Context(), update, nil)
+			if err != nil {
+				t.Fatalf("%s: %v", update, err)
+			}
+			changes[i] = *r.Counters
+		}
+		if changes[0] != changes[1] {
+			t.Errorf("%s counts %+v, want %+v", update, changes[0], changes[1])
+		}
+		d.agree("MATCH (n:Client) WHERE n.id < 2 OPTIONAL MATCH (n)-[r:SAW]->() RETURN n.log, n.last, n.size, r.log")
+	}
+	if _, _, err := d.fast.run(rows+"SET n.log = n.log + CASE i WHEN 99 THEN 'x' ELSE i END", nil); err == nil {
+		t.Error("a list of mixed types is stored")
+	}
+	d.fast.MemoryLimit = 32 << 20 // each list on the way would take 10 GB
+	const long = "MATCH (n:Client {id: 5}) UNWIND range(1, 20000) AS i SET n.log = coalesce(n.log, []) + i RETURN max(size(n.log))"
+	if got := mustRun(t, d.fast, long); got != "20000" {
+		t.Errorf("got %s", got)
 	}
 }

@@ -42,14 +42,11 @@ func (ch *chain) begin(r *eval.Run, last eval.Sink, enough *eval.Enough) eval.Si
 	if ch.stateful || r.Profile != nil {
 		return ch.build(r, last, enough)
 	}
-	s := executionOf(r).standing[ch]
+	s := executionOf(r).kept.chains[ch]
 	if s == nil {
 		s = &standing{}
 		s.first = ch.build(r, s, enough)
-		if executionOf(r).standing == nil {
-			executionOf(r).standing = map[*chain]*standing{}
-		}
-		executionOf(r).standing[ch] = s
+		put(&executionOf(r).kept.chains, ch, s)
 	}
 	s.to = last
 	return s.first
@@ -147,7 +144,8 @@ func (c *compiler) pipeline(p *logical.Pipeline) *chain {
 		started := c.cutting.started()
 		switch op := op.(type) {
 		case *logical.Match:
-			found := c.match(ch, op)
+			found := c.match(ch, op, !p.Top)
+			found.Awaited = c.Writes && awaited(p.Operators[i+1:])
 			if ordered.Pass(op, found); single && !op.Optional && op.Search == nil && !c.stepwise {
 				ordered = project.OrderedFrom{First: found}
 			}
@@ -159,6 +157,9 @@ func (c *compiler) pipeline(p *logical.Pipeline) *chain {
 			}
 			ordered.Projection(&c.Compiler, out)
 			c.project(ch, out, op)
+		case *logical.Update:
+			c.appending(ch, op, scopes[i], scopes[i+1])
+			ordered.Pass(op, nil)
 		default:
 			c.operator(ch, op, p)
 			ordered.Pass(op, nil)
@@ -180,6 +181,19 @@ func (c *compiler) pipeline(p *logical.Pipeline) *chain {
 	return ch
 }
 
+// awaitedWithin bounds the operators that awaited looks at, so that compiling stays linear in their number.
+const awaitedWithin = 16
+
+// awaited tells whether one of the operators takes all rows before any of them writes or commits.
+func awaited(operators []logical.Operator) bool {
+	for _, op := range operators[:min(len(operators), awaitedWithin)] {
+		if blocks := logical.Blocks(op); blocks || !logical.KeepsOrder(op) {
+			return blocks
+		}
+	}
+	return false
+}
+
 // operator appends the stage of an operator that needs nothing of its neighbours.
 func (c *compiler) operator(ch *chain, op logical.Operator, p *logical.Pipeline) {
 	switch op := op.(type) {
@@ -189,8 +203,6 @@ func (c *compiler) operator(ch *chain, op logical.Operator, p *logical.Pipeline)
 		c.add(ch, "Unwind", op, c.unwind(op.Unwind))
 	case *logical.LoadCSV:
 		c.add(ch, "LoadCSV", op, c.loadCSV(op.LoadCSV))
-	case *logical.Update:
-		c.update(ch, op.Clause)
 	case *logical.Foreach:
 		c.add(ch, "Foreach", op, rowwise(c.foreach(op)))
 	case *logical.Apply:
@@ -283,8 +295,8 @@ func concluding(cl ast.Node, source string, version int) string {
 	return strings.Fields(cl.At().Text(source))[0]
 }
 
-// match appends the stages of a Match.
-func (c *compiler) match(ch *chain, m *logical.Match) *match.Pattern {
+// match appends the stages of a Match. repeated tells that its pipeline may run many times.
+func (c *compiler) match(ch *chain, m *logical.Match, repeated bool) *match.Pattern {
 	before := c.Scope.Clone()
 	var search vectorSearch
 	if m.Search != nil && m.Optional { // it yields one row of nulls if no hit fits, so it sees all hits of a row
@@ -306,12 +318,20 @@ func (c *compiler) match(ch *chain, m *logical.Match) *match.Pattern {
 			fresh = append(fresh, slot)
 		}
 	}
-	optional, name := m.Optional, ""
+	optional, name, constant := m.Optional, "", c.Constant
 	if optional {
 		name = "Optional"
 	}
 	c.add(ch, name, m, func(r *eval.Run, next eval.Sink, enough *eval.Enough) eval.Sink {
+		kept := &executionOf(r).kept
+		if s := kept.matches[p]; s != nil {
+			s.attach(next, enough)
+			return s
+		}
 		s := &matchSink{r: r, p: p, next: next, enough: enough, optional: optional, fresh: fresh, search: search}
+		if s.standing = repeated && (!r.Writes || constant); s.standing {
+			put(&kept.matches, p, s)
+		}
 		if len(p.Lists) == 0 {
 			s.link()
 		}
@@ -334,20 +354,37 @@ func (c *compiler) noteLabels(p *match.Pattern) {
 
 // link plans the pattern and builds its steps.
 func (s *matchSink) link() {
-	r, next := s.r, s.next
+	r := s.r
 	defer func(outer *int64) { r.Holder = outer }(r.Holder)
-	r.Holder = &s.held
-	if !s.optional {
-		match.StateOf(r).Late = &s.late
+	if r.Holder = nil; !s.standing {
+		r.Holder = &s.held
+		if !s.optional {
+			match.StateOf(r).Late = &s.late
+		}
 	}
 	var many eval.Take
-	if to, ok := next.(eval.ChunkSink); ok {
-		many = func(c *eval.Chunk) error { s.found = true; return to.PushChunk(c) }
+	if _, ok := s.next.(eval.ChunkSink); ok {
+		many = func(c *eval.Chunk) error {
+			s.found = true
+			if to, ok := s.next.(eval.ChunkSink); ok {
+				return to.PushChunk(c)
+			}
+			return c.Each(s.next.Push)
+		}
 	}
-	ops := s.p.Plan(r).Ops
-	s.run = match.Solver(r, ops, func(f eval.Frame) error { s.found = true; return next.Push(f) }, many)
+	s.ops = s.p.Plan(r).Ops
+	s.run = match.Solver(r, s.ops, func(f eval.Frame) error { s.found = true; return s.next.Push(f) }, many)
+	if s.optional && s.search == nil {
+		s.counter = s.p.CountOptional(r, s.ops, s.emit)
+	}
+	s.attach(s.next, s.enough)
+}
+
+// attach gives the steps the consumer of one run of their pipeline.
+func (s *matchSink) attach(next eval.Sink, enough *eval.Enough) {
+	s.next, s.enough, s.several = next, enough, nil
 	if groups, ok := next.(*project.GroupSink); ok && !s.optional {
-		s.several = severalCores(r, s.p, ops, groups)
+		s.several = severalCores(s.r, s.p, s.ops, groups)
 	}
 }
 
@@ -356,7 +393,10 @@ func (s *matchSink) link() {
 type matchSink struct {
 	r        *eval.Run
 	p        *match.Pattern
-	run      eval.Push // nil until the pattern is planned
+	ops      []match.Op
+	counter  *match.OptionalCounter // that takes the place of run for most rows; may be nil
+	run      eval.Push              // nil until the pattern is planned
+	standing bool                   // its steps and their tables serve all runs of a subquery
 	next     eval.Sink
 	fresh    []int
 	optional bool
@@ -378,7 +418,15 @@ func (s *matchSink) Push(f eval.Frame) error {
 			return err
 		}
 	}
+	if s.counter != nil {
+		if taken, err := s.counter.Push(f); taken || err != nil {
+			return err
+		}
+	}
 	s.found = false
+	if s.optional && s.p.Counting {
+		s.fill(f, true)
+	}
 	var err error
 	if s.search != nil {
 		err = s.search(s.r, f, func() error { return s.run(f) })
@@ -388,13 +436,32 @@ func (s *matchSink) Push(f eval.Frame) error {
 	if err != nil || s.found || !s.optional {
 		return err
 	}
-	for _, slot := range s.fresh {
-		f[slot] = graph.Null
+	return s.emit(f, false)
+}
+
+// fill sets the variables of an optional pattern to null, or to a value that count() takes for a match. A pattern that
+// is counted may leave them as they are.
+func (s *matchSink) fill(f eval.Frame, matches bool) {
+	v := graph.Null
+	if matches {
+		v = graph.True
 	}
+	for _, slot := range s.fresh {
+		f[slot] = v
+	}
+}
+
+func (s *matchSink) emit(f eval.Frame, matches bool) error {
+	s.fill(f, matches)
 	return s.next.Push(f)
 }
 
 func (s *matchSink) Done() error {
+	if s.counter != nil {
+		if err := s.counter.Flush(); err != nil && err != error(s.enough) {
+			return err
+		}
+	}
 	for _, j := range s.late {
 		if err := j.Settle(); err == error(s.enough) {
 			break

@@ -288,7 +288,8 @@ type compiler struct {
 	procs        Procedures
 	prepare      func(text string) (*Plan, error)
 	reads        bool
-	written      logical.Access // by the whole statement
+	written      logical.Access              // by the whole statement
+	appenders    map[*ast.Property]*appender // by the targets of their items
 	manages      bool
 	alone        bool     // there is a CALL … IN TRANSACTIONS
 	batches      bool     // there is a procedure that commits transactions of its own

@@ -150,11 +150,27 @@ type execution struct {
 	committed  int                     // transactions of CALL … IN TRANSACTIONS
 	waiting    *renewed                // keeps rows until they are committed
 	ahead      map[*remote]*invocation // what the next run of a fragment takes
-	standing   map[*chain]*standing
+	kept       kept
+	appended   map[*appender]*appendedLists
 	serial     bool // no part of it may run on several cores
 	account    *Account
 	depth      int                              // of statements that procedures run
 	prepare    func(text string) (*Plan, error) // compiles those
+}
+
+// kept is what subqueries keep from one row to the next. It holds for one graph.
+type kept struct {
+	chains  map[*chain]*standing
+	matches map[*match.Pattern]*matchSink
+	results map[any][]graph.Value // of those that are the same for every row
+}
+
+// put sets an entry of a map that may be nil.
+func put[K comparable, V any](m *map[K]V, key K, value V) {
+	if *m == nil {
+		*m = map[K]V{}
+	}
+	(*m)[key] = value
 }
 
 func executionOf(r *eval.Run) *execution { return r.Owner.(*execution) }

@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"slices"
 
 	"graticule/cypher/ast"
@@ -36,7 +37,10 @@ func (c *compiler) callSubquery(cl *logical.Apply) (*queryPlan, stage) {
 	if cl.Transactions != nil {
 		return plan, c.inTransactions(cl.Transactions, plan, results, cl.Optional)
 	}
-	optional := cl.Optional
+	optional, run := cl.Optional, plan.run
+	if len(inner.Slots) == 0 && c.unvarying(&ast.Subquery{Query: cl.Query}, cl.Body) {
+		run = plan.runOnce
+	}
 	return plan, plan.batching(flat(func(r *eval.Run, f eval.Frame, emit func() error) error {
 		if !plan.returns {
 			if err := plan.run(r, f, func(eval.Frame) error { return nil }); err != nil {
@@ -45,7 +49,7 @@ func (c *compiler) callSubquery(cl *logical.Apply) (*queryPlan, stage) {
 			return emit()
 		}
 		found := false
-		err := plan.run(r, f, func(out eval.Frame) error {
+		err := run(r, f, func(out eval.Frame) error {
 			found = true
 			for i, s := range plan.resultSlots() {
 				f[results[i]] = out[s]
@@ -62,7 +66,72 @@ func (c *compiler) callSubquery(cl *logical.Apply) (*queryPlan, stage) {
 	}))
 }
 
+// unvarying tells whether a subquery that names no variable of the row gives the same result each time.
+func (c *compiler) unvarying(e *ast.Subquery, body *logical.Query) bool {
+	returnsAll := func(op logical.Operator) bool { p, ok := op.(*logical.Project); return ok && p.Star && p.Returns }
+	return !c.stepwise && c.cutting == nil && (c.Constant || c.written.Empty()) && !body.Writes() && body.Next == nil &&
+		len(c.Projected) == 0 && !c.Plan.Volatile(e) && !slices.ContainsFunc(body.Branches, func(p *logical.Pipeline) bool {
+		return len(p.Syntax.Clauses) == 0 || slices.ContainsFunc(p.Operators, returnsAll)
+	})
+}
+
+// keepResult keeps what a subquery has given, if there is memory for it.
+func keepResult(r *eval.Run, subquery any, values []graph.Value) {
+	if size := eval.FrameSize(values, nil); !r.Outgrown(r.Kept+size) && r.Grow(size) == nil {
+		put(&executionOf(r).kept.results, subquery, values)
+	}
+}
+
+// keptResultBytes bounds the rows of a CALL that are kept for the next row.
+const keptResultBytes = 1 << 20
+
+// runOnce is run for a query with columns that gives the same rows each time.
+func (q *queryPlan) runOnce(r *eval.Run, f eval.Frame, emit func(eval.Frame) error) error {
+	slots := q.resultSlots()
+	values, known := executionOf(r).kept.results[q]
+	if known {
+		for row := range slices.Chunk(values, len(slots)) {
+			for i, s := range slots {
+				f[s] = row[i]
+			}
+			if err := cmp.Or(emit(f), r.Alive()); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	size := int64(0)
+	err := q.run(r, f, func(out eval.Frame) error {
+		for i := 0; i < len(slots) && size <= keptResultBytes; i++ {
+			values, size = append(values, out[slots[i]]), size+eval.ValueSize(out[slots[i]])
+		}
+		return emit(out)
+	})
+	if err == nil && size <= keptResultBytes && len(slots) > 0 {
+		keepResult(r, q, values)
+	}
+	return err
+}
+
+// subqueryExpr compiles EXISTS, COUNT or COLLECT. One that is the same for every row is computed once.
 func (c *compiler) subqueryExpr(e *ast.Subquery) eval.Expr {
+	value := c.subqueryValue(e)
+	if len(c.Deps(e)) > 0 || !c.unvarying(e, c.Plan.Subqueries[e]) {
+		return value
+	}
+	return func(r *eval.Run, f eval.Frame) (graph.Value, error) {
+		if kept := executionOf(r).kept.results[e]; kept != nil {
+			return kept[0], nil
+		}
+		v, err := value(r, f)
+		if err == nil {
+			keepResult(r, e, []graph.Value{v})
+		}
+		return v, err
+	}
+}
+
+func (c *compiler) subqueryValue(e *ast.Subquery) eval.Expr {
 	saved, savedAggs := c.Scope, c.Aggs
 	c.Scope, c.Aggs = saved.Clone(), nil
 	body := c.Plan.Subquery(e, logical.Scope{})

@@ -27,7 +27,6 @@ func (s *renewed) runTail(host TailRetrier) error {
 	for retry(err) {
 		out.Close()
 		executionOf(r).counters, executionOf(r).warnings = counters, warnings
-		executionOf(r).standing = nil
 		err = s.attemptTail(out)
 	}
 	if sent := out.Each(s.last.Push); err == nil && sent != error(s.enough) {

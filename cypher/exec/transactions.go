@@ -108,6 +108,7 @@ func (s *renewed) renew(last eval.Sink) error {
 	r.Graph, executionOf(r).env.Graph = g, g
 	r.ForgetGraph()
 	match.ForgetPlans(r)
+	executionOf(r).kept = kept{}
 	s.next = s.rest(last)
 	return nil
 }

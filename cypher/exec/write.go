@@ -128,21 +128,24 @@ func subjectOf(i ast.SetItem) ast.Expr {
 // those from before.
 func (c *compiler) setTogether(items []ast.SetItem) func(r *eval.Run, f eval.Frame) error {
 	subject := c.Expr(subjectOf(items[0]))
-	values, keys := make([]eval.Expr, len(items)), make([]func(*eval.Run, eval.Frame) (string, error), len(items))
+	values, keys := make([]assignment, len(items)), make([]func(*eval.Run, eval.Frame) (string, error), len(items))
 	for i, item := range items {
-		values[i], keys[i] = c.Expr(item.Value), c.propertyKey(item)
+		values[i], keys[i] = c.assignment(item), c.propertyKey(item)
 	}
 	return func(r *eval.Run, f eval.Frame) error {
 		s, err := subject(r, f)
 		if err != nil {
 			return err
 		}
-		all := make([]graph.Value, len(items))
+		all := make([]struct {
+			value graph.Value
+			done  bool
+		}, len(items))
 		for i, v := range values {
 			if s.IsNull() { // nothing is set, so nothing is computed
 				break
 			}
-			if all[i], err = v(r, f); err != nil {
+			if all[i].value, all[i].done, err = v(r, f, s); err != nil {
 				return err
 			}
 		}
@@ -151,10 +154,12 @@ func (c *compiler) setTogether(items []ast.SetItem) func(r *eval.Run, f eval.Fra
 			if err != nil {
 				return err
 			}
-			if all[i].IsNull() {
+			switch {
+			case all[i].done:
+			case all[i].value.IsNull():
 				err = setNull(r, s, key)
-			} else {
-				err = setProperty(r, s, key, all[i])
+			default:
+				err = setProperty(r, s, key, all[i].value)
 			}
 			if err != nil {
 				return err
@@ -186,7 +191,7 @@ func (c *compiler) propertyKey(i ast.SetItem) func(r *eval.Run, f eval.Frame) (s
 func (c *compiler) setItem(i ast.SetItem) func(r *eval.Run, f eval.Frame) error {
 	switch {
 	case i.Property != nil, i.Dynamic != nil:
-		subject, value, key := c.Expr(subjectOf(i)), c.Expr(i.Value), c.propertyKey(i)
+		subject, value, key := c.Expr(subjectOf(i)), c.assignment(i), c.propertyKey(i)
 		return func(r *eval.Run, f eval.Frame) error {
 			s, err := subject(r, f)
 			if err != nil {
@@ -196,8 +201,8 @@ func (c *compiler) setItem(i ast.SetItem) func(r *eval.Run, f eval.Frame) error 
 			if err != nil || s.IsNull() { // nothing is set, so nothing is computed
 				return err
 			}
-			v, err := value(r, f)
-			if err != nil {
+			v, done, err := value(r, f, s)
+			if done || err != nil {
 				return err
 			}
 			return setProperty(r, s, k, v)

@@ -24,7 +24,8 @@ type AccessKind uint8
 // Scan looks at all nodes with the labels; SeekID takes ids; IndexSeek finds by
 // equality of all keys of an index, IndexIn the elements of a list, IndexRange
 // whatever else an index answers, and Union what several indexes find. Find compares what a scan finds with values,
-// and Table does so with a table made once of what its source finds.
+// and Table does so with a table made once of what its source finds. SemiJoin solves the pattern of a Related
+// condition.
 const (
 	Scan AccessKind = iota
 	SeekID
@@ -34,6 +35,7 @@ const (
 	Union
 	Find
 	Table
+	SemiJoin
 )
 
 // What a step costs; making a row costs 1.
@@ -133,6 +135,11 @@ func (p *planner) cheapest(n *Node, f *nodeFacts, ready func(*Condition) bool) A
 	}
 	p.eitherCondition(&best, n, f, ready)
 	p.eitherLabel(&best, n, ready)
+	for k := range n.Conditions {
+		if c := &n.Conditions[k]; c.Kind == Related && n.Hint == nil && ready(c) && c.Cost < best.Cost*unionPays {
+			best = Access{Kind: SemiJoin, Conditions: []int{k}, Rows: min(c.Rows, f.count), Cost: c.Cost}
+		}
+	}
 	return best
 }
 

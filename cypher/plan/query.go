@@ -1,6 +1,10 @@
 package plan
 
-import "graticule/graph"
+import (
+	"math"
+
+	"graticule/graph"
+)
 
 // Query is a pattern to solve. Its elements are numbered: node i is element i,
 // relationship j is element len(Nodes)+j.
@@ -76,6 +80,8 @@ type Condition struct {
 
 	Length int // of the list of In, when that is known but not its Value; else 0
 
+	Rows, Cost float64 // of kind Related: the nodes that its pattern finds for one row, and what that takes
+
 	Either []Condition // of kind Either: one of these holds
 }
 
@@ -97,7 +103,8 @@ type Kind uint8
 
 // The kinds of conditions. Within is: no farther than a distance from a point;
 // Box is: between two points. Either is a disjunction of other conditions. Computed is an equality of
-// a value with an expression of the element, which only a table can answer.
+// a value with an expression of the element, which only a table can answer. Related is another pattern that the node
+// must stand in.
 const (
 	Equal Kind = iota
 	In
@@ -113,15 +120,20 @@ const (
 	Box
 	Either
 	Computed
+	Related
 )
 
+// Never is the Cost of a Related condition that must not be used to find its node.
+const Never = math.MaxFloat64
+
 // The keys of conditions on id(n) and elementId(n), and of a disjunction of
-// conditions on several keys, and of a Computed one; no property is called so.
+// conditions on several keys, and of a Computed or Related one; no property is called so.
 const (
 	KeyID        = "\x00id"
 	KeyElementID = "\x00elementId"
 	KeyEither    = "\x00either"
 	KeyComputed  = "\x00computed"
+	KeyRelated   = "\x00related"
 )
 
 // Serves tells whether an index of one property can answer a condition.
@@ -149,6 +161,8 @@ func (k Kind) Selectivity() float64 {
 		return 0.2
 	case Exists:
 		return 0.9
+	case Related: // its Predicate tells
+		return 1
 	}
 	return 0.4
 }

@@ -187,6 +187,50 @@ func TestKeptAnswersConflictWithAChangeOfWhatTheyRestOn(t *testing.T) {
 	}
 }
 
+// Whatever plan a statement that writes has, a change of its answer must be a conflict.
+func TestAChangedAnswerIsAConflict(t *testing.T) {
+	d := open(t, `UNWIND range(0, 299) AS i CREATE (n:A {id: i, n: i % 40}) WITH collect(n) AS all
+		UNWIND range(0, 2999) AS i WITH all[i % 300] AS a, all[(i % 300 + i / 300 + 1) % 300] AS b, i
+		CREATE (a)-[:$(CASE WHEN i < 300 THEN 'S' ELSE 'R' END)]->(b)`)
+	writes := []string{
+		"MATCH (a:A {id: 3}) SET a.n = 7", "MATCH (a:A {id: 3}) REMOVE a:A", "MATCH (a:A {id: 3}) DETACH DELETE a",
+		"MATCH (:A {id: 3})-[e:R]->({id: 5}) DELETE e", "MATCH (:A {id: 3})-[e:S]->() DELETE e", "CREATE (:A {n: 5})",
+		"MATCH (a:A {id: 90}), (b:A {id: 5}) CREATE (a)-[:R]->(b), (a)-[:S]->(b)",
+	}
+	for _, read := range []string{
+		"MATCH (a:A)-[:R]->(:A)-[:R]->(c:A) WITH sum(c.n) AS n",
+		"MATCH (a:A)-[:R]->(b)-[:S]->(c)<-[:R]-(a) WITH sum(c.n) AS n",
+		"MATCH (a:A)-[:S*1..2]->(b:A) WHERE b.n > 5 WITH sum(a.n + b.n) AS n",
+		"MATCH (a:A) OPTIONAL MATCH (a)-[e:R]->(:A) WITH count(e) AS n",
+		"MATCH (b:A {id: 5}), (a:A) WHERE (a)-[:R]->(b) WITH sum(a.n) AS n",
+		"UNWIND range(0, 60) AS v OPTIONAL MATCH (a:A)-[:S]->(b) WHERE a.n + b.n = v WITH sum(v + a.id) AS n",
+		"UNWIND [1, 2] AS v WITH sum(COUNT { (:A {n: 5})<-[:R]-() }) AS n",
+	} {
+		changed := 0
+		for _, write := range writes {
+			tx, other := begin(t, d, true), begin(t, d, true)
+			before := runIn(t, d, tx, nil, read+" CREATE (:Sum {n: n}) RETURN n")
+			runIn(t, d, other, nil, write)
+			after := runIn(t, d, other, nil, read+" RETURN n")
+			reader, err := tx.Prepare()
+			writer, otherErr := other.Prepare()
+			if err != nil || otherErr != nil {
+				t.Fatal(err, otherErr)
+			}
+			if !slices.Equal(before, after) {
+				if changed++; !slices.ContainsFunc(writer.Writes, func(h uint64) bool { return slices.Contains(reader.Reads, h) }) {
+					t.Errorf("%s beside %s: no conflict, though %v becomes %v", read, write, before, after)
+				}
+			}
+			tx.Close()
+			other.Close()
+		}
+		if changed < 2 {
+			t.Errorf("only %d writes change the answer of %s", changed, read)
+		}
+	}
+}
+
 func TestTheShelfLetsGo(t *testing.T) {
 	d, rights := largerGraph(t, 1200), granted(t, "GRANT MATCH {*} ON GRAPH * FOR (e:A) WHERE e.region = 'eu'")
 	s := &rights.policy.shelf

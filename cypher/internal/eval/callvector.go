@@ -16,7 +16,7 @@ func (c *Compiler) callVector(e *ast.Call) Vector {
 	switch {
 	case f == nil, fn.Aggregates[name], len(e.Args) == 0, len(e.Args) < f.Min, f.Max >= 0 && len(e.Args) > f.Max:
 		return nil
-	case name == "rand" || name == "randomuuid" || steady(name, e.Args):
+	case name == "rand" || name == "randomuuid":
 		return nil
 	}
 	var args []operand

@@ -150,13 +150,12 @@ func (r *Run) Sieved(s Sieve, next Take) Take {
 
 // idBuffers is the memory of one step that makes chunks.
 type idBuffers struct {
-	Chunk  Chunk
-	Nodes  []graph.NodeID
-	Rels   []graph.RelID
-	Ends   []graph.RelEnds
-	Others []graph.NodeID
-	Lanes  [3]Lane
-	More   any // buffers of an expansion of many nodes
+	Chunk Chunk
+	Nodes []graph.NodeID
+	Rels  []graph.RelID
+	Ends  []graph.RelEnds
+	Lanes [3]Lane
+	More  any // buffers of an expansion of many nodes
 }
 
 // Chunks and the columns computed from them are of bounded size and needed for

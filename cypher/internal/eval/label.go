@@ -5,6 +5,7 @@ import (
 
 	"graticule/cypher/ast"
 	"graticule/cypher/fn"
+	"graticule/cypher/internal/logical"
 	"graticule/graph"
 	"graticule/status"
 )
@@ -88,4 +89,12 @@ func LabelNames(r *Run, f Frame, e Expr) ([]string, error) {
 		}
 	}
 	return out, nil
+}
+
+// labelVector compiles a test of a variable's labels for chunks, so that the conditions around it can be.
+func (c *Compiler) labelVector(e *ast.LabelPredicate) Vector {
+	if _, ok := e.Operand.(*ast.Variable); !ok || logical.IsDynamic(e.Labels) {
+		return nil
+	}
+	return RowByRow(c.Expr(e))
 }

@@ -1,6 +1,8 @@
 package eval
 
 import (
+	"slices"
+
 	"graticule/cypher/ast"
 	"graticule/cypher/fn"
 	"graticule/graph"
@@ -84,4 +86,62 @@ func (r *Run) Property(s graph.Value, key string) (graph.Value, error) {
 // update needs one.
 func NotANode(v graph.Value) error {
 	return fn.NotOfType(v, "NODE", "Expected a Node, got: %s", fn.Inspect(v))
+}
+
+// propertyVector compiles subject.key for chunks.
+func (c *Compiler) propertyVector(e *ast.Property) Vector {
+	subject, slot, key := c.known(e.Subject), -1, e.Key.Value
+	if subject == nil {
+		return nil
+	}
+	if v, ok := e.Subject.(*ast.Variable); ok {
+		slot = c.Scope.Slots[v.Name]
+	}
+	return func(r *Run, c *Chunk, out *graph.Column) error {
+		switch l := c.Lane(slot); {
+		case l == nil && slot >= 0:
+			v, err := r.Property(c.F[slot], key)
+			out.Reset()
+			out.Repeat(v, c.N)
+			return err
+		case l != nil && l.Nodes != nil:
+			return r.NodeColumn(l.Nodes, key, out)
+		case l != nil && l.Values == nil:
+			return r.relColumn(l.Rels, key, out)
+		}
+		subjects := GetColumn()
+		defer PutColumn(subjects)
+		if err := subject(r, c, subjects); err != nil {
+			return err
+		}
+		out.Reset()
+		for i := range c.N {
+			v, err := r.Property(subjects.At(i), key)
+			if err != nil {
+				return err
+			}
+			out.Append(v)
+		}
+		return nil
+	}
+}
+
+// relColumn fetches one property of many relationships.
+func (r *Run) relColumn(rels []graph.RelID, key string, out *graph.Column) error {
+	out.Reset()
+	k, known := r.KeyID(key)
+	if !known {
+		out.Repeat(graph.Null, len(rels))
+		return nil
+	}
+	var values [64]graph.Value
+	for some := range slices.Chunk(rels, len(values)) {
+		if err := r.Graph.RelProperty(some, k, values[:len(some)]); err != nil {
+			return err
+		}
+		for _, v := range values[:len(some)] {
+			out.Append(v)
+		}
+	}
+	return nil
 }

@@ -103,7 +103,7 @@ func (s *intSet) add(i int64) (fresh bool, bytes int64) {
 	}
 	if 2*s.n >= len(s.slots) {
 		old := s.slots
-		s.slots = make([]int64, max(64, 4*len(old)))
+		s.slots = make([]int64, max(4, 4*len(old)))
 		bytes = int64(8 * (len(s.slots) - len(old)))
 		for _, x := range old {
 			if x != 0 {
@@ -138,10 +138,11 @@ func (s *intSet) find(i int64) int {
 	return at
 }
 
-// IdSet is a set of entity ids, which are dense: a bitmap in pages.
+// IdSet is a set of entity ids. It is a hash table for as long as that is smaller than a bitmap in pages.
 type IdSet struct {
-	pages   []*[idPage / 64]uint64
-	virtual intSet // the ids from denseIDs on, which are not
+	pages  []*[idPage / 64]uint64
+	sparse intSet // all ids while there are no pages, and then those from denseIDs on
+	most   uint64 // of the ids below denseIDs in sparse
 }
 
 const idPage = 4096
@@ -153,7 +154,13 @@ func (s *IdSet) Add(id uint64) (fresh bool, bytes int64) {
 	p := id / idPage
 	if p >= uint64(len(s.pages)) {
 		if id >= denseIDs {
-			return s.virtual.add(int64(id))
+			return s.sparse.add(int64(id))
+		}
+		if s.pages == nil {
+			if s.most = max(s.most, id); uint64(s.sparse.n) <= (s.most+idPage)/256 {
+				return s.sparse.add(int64(id))
+			}
+			return s.addToBitmap(id)
 		}
 		n := max(p+1, uint64(len(s.pages)*2))
 		bytes = int64(8 * (n - uint64(len(s.pages))))
@@ -171,8 +178,25 @@ func (s *IdSet) Add(id uint64) (fresh bool, bytes int64) {
 	return fresh, bytes
 }
 
+// addToBitmap is Add for the id that turns the set into a bitmap.
+func (s *IdSet) addToBitmap(id uint64) (fresh bool, bytes int64) {
+	old := *s
+	*s = IdSet{pages: make([]*[idPage / 64]uint64, old.most/idPage+1)}
+	fresh, bytes = !old.Has(id), int64(8*(len(s.pages)-len(old.sparse.slots)))
+	add := func(id uint64) {
+		_, n := s.Add(id)
+		bytes += n
+	}
+	add(id)
+	old.each(add)
+	return fresh, max(bytes, 0)
+}
+
 func (s *IdSet) each(f func(id uint64)) {
-	for _, id := range s.virtual.slots {
+	if s.sparse.zero {
+		f(0)
+	}
+	for _, id := range s.sparse.slots {
 		if id != 0 {
 			f(uint64(id))
 		}
@@ -190,8 +214,8 @@ func (s *IdSet) each(f func(id uint64)) {
 }
 
 func (s *IdSet) Has(id uint64) bool {
-	if id >= denseIDs {
-		return s.virtual.has(int64(id))
+	if id >= denseIDs || s.pages == nil {
+		return s.sparse.has(int64(id))
 	}
 	p := id / idPage
 	return p < uint64(len(s.pages)) && s.pages[p] != nil && s.pages[p][id%idPage/64]&(1<<(id%64)) != 0

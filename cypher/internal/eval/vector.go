@@ -3,6 +3,7 @@ package eval
 import (
 	"graticule/cypher/ast"
 	"graticule/cypher/fn"
+	"graticule/cypher/internal/logical"
 	"graticule/graph"
 )
 
@@ -29,16 +30,19 @@ func (c *Compiler) Vector(e ast.Expr, row Expr) Vector {
 
 // Sure compiles e for chunks if it never fails, whatever the data; nil if it may.
 func (c *Compiler) Sure(e ast.Expr) Vector {
-	if ast.Any(e, mayFail) {
+	if ast.Any(e, c.mayFail) {
 		return nil
 	}
 	return c.known(e)
 }
 
-func mayFail(e ast.Expr) bool {
+func (c *Compiler) mayFail(e ast.Expr) bool {
 	switch e := e.(type) {
-	case *ast.Call:
+	case *ast.Call, *ast.LabelPredicate:
 		return true
+	case *ast.Property:
+		v, ok := e.Subject.(*ast.Variable)
+		return !ok || !IsEntity(c.Scope.Kinds[v.Name])
 	case *ast.Binary:
 		return arithmetic[e.Op]
 	}
@@ -159,7 +163,12 @@ func (c *Compiler) known(e ast.Expr) Vector {
 		return c.logicVector(e)
 	case *ast.Case:
 		return c.caseVector(e)
+	case *ast.LabelPredicate:
+		return c.labelVector(e)
 	case *ast.Call:
+		if steady(logical.FunctionName(e), e.Args) {
+			return constantVector(c.Expr(e))
+		}
 		return c.callVector(e)
 	}
 	return nil
@@ -168,7 +177,7 @@ func (c *Compiler) known(e ast.Expr) Vector {
 // condition compiles what gives a BOOLEAN or null whatever the data.
 func (c *Compiler) condition(e ast.Expr) Vector {
 	switch e := e.(type) {
-	case *ast.IsNull, *ast.Comparison:
+	case *ast.IsNull, *ast.Comparison, *ast.LabelPredicate:
 		return c.known(e)
 	case *ast.Unary:
 		if e.Op == ast.OpNot {
@@ -213,62 +222,6 @@ func VariableVector(slot int) Vector {
 	}
 }
 
-// propertyVector compiles v.key. Of what is no entity it is computed once, where it may fail.
-func (c *Compiler) propertyVector(e *ast.Property) Vector {
-	v, ok := e.Subject.(*ast.Variable)
-	if !ok {
-		return nil
-	}
-	slot, ok := c.Scope.Slots[v.Name]
-	if !ok || !IsEntity(c.Scope.Kinds[v.Name]) {
-		return nil
-	}
-	key := e.Key.Value
-	return func(r *Run, c *Chunk, out *graph.Column) error {
-		l := c.Lane(slot)
-		switch {
-		case l == nil:
-			v, err := r.Property(c.F[slot], key)
-			if err != nil {
-				return err
-			}
-			out.Reset()
-			out.Repeat(v, c.N)
-			return nil
-		case l.Nodes != nil:
-			return r.NodeColumn(l.Nodes, key, out)
-		case l.Values != nil:
-			out.Reset()
-			for i := range c.N {
-				v, err := r.Property(l.Values.At(i), key)
-				if err != nil {
-					return err
-				}
-				out.Append(v)
-			}
-			return nil
-		}
-		out.Reset()
-		k, known := r.KeyID(key)
-		if !known {
-			out.Repeat(graph.Null, c.N)
-			return nil
-		}
-		var values [64]graph.Value
-		for rels := l.Rels; len(rels) > 0; {
-			n := min(len(rels), len(values))
-			if err := r.Graph.RelProperty(rels[:n], k, values[:n]); err != nil {
-				return err
-			}
-			for _, v := range values[:n] {
-				out.Append(v)
-			}
-			rels = rels[n:]
-		}
-		return nil
-	}
-}
-
 // operand is one side of an operator: the same value in all rows, or a column.
 type operand struct {
 	many  Vector
@@ -308,6 +261,12 @@ func (c *Compiler) operandOf(e ast.Expr) (o operand, ok bool) {
 // comparisonVector compiles a comparison of two operands. One that is the same
 // in all rows of a chunk is computed once.
 func (c *Compiler) comparisonVector(e *ast.Comparison) Vector {
+	if len(e.Ops) == 2 && !c.Plan.Volatile(e.Operands[1]) { // a < b < c
+		pair := func(i int) ast.Expr { return &ast.Comparison{Ops: e.Ops[i : i+1], Operands: e.Operands[i : i+2]} }
+		if _, plain := e.Operands[1].(*ast.Property); plain {
+			return c.logicVector(&ast.Binary{Op: ast.OpAnd, Left: pair(0), Right: pair(1)})
+		}
+	}
 	if len(e.Ops) != 1 {
 		return nil
 	}

@@ -49,13 +49,24 @@ func (pl *planner) accessOf(n *Node, chosen plan.Access) access {
 	case plan.Find: // in chunks, the scan's own check and WHERE compare a column
 		found := find()
 		scan.build = func(r *eval.Run, next eval.Push) eval.Push { return charging(r, n.Must, found(r, next)) }
+		if pl.r.Writes { // a scan would conflict with a change of any node of the label
+			rows := scan.build
+			scan.many = func(r *eval.Run, next eval.Take) eval.Push {
+				return rows(r, func(f eval.Frame) error { return r.Chunks([]graph.NodeID{f[n.Slot].NodeID()}, n.Slot, f, next) })
+			}
+		}
 	case plan.Table:
 		s := first()
 		details := n.title()
 		if s.kind == seekEqual {
 			details += "." + s.key
 		}
-		return access{name: "ValueHashJoin", details: details, build: n.hashJoin(s, pl.accessOf(n, *chosen.Source).build)}
+		for k, other := range seeks { // equalities with the input tell the candidates apart too
+			if k != chosen.Conditions[0] && other.hashes() && pl.free(other.deps) {
+				s = s.and(other, n.Slot)
+			}
+		}
+		return access{name: "ValueHashJoin", details: details, build: n.hashJoin(s, pl.accessOf(n.anyRow(), *chosen.Source).build)}
 	case plan.IndexSeek:
 		a := access{name: "NodeIndexSeek", details: indexDetails(n.title(), chosen.Index, "="), build: find()}
 		if chosen.Index.Constraint != "" {
@@ -67,6 +78,10 @@ func (pl *planner) accessOf(n *Node, chosen plan.Access) access {
 		return a
 	case plan.IndexIn:
 		return access{name: "NodeIndexSeek", details: indexDetails(n.title(), chosen.Index, "IN"), build: n.findIn(first())}
+	case plan.SemiJoin:
+		many := n.findRelated(first().semi)
+		rows := func(r *eval.Run, next eval.Push) eval.Push { return many(r, r.ByRow(next)) }
+		return access{name: "NodeSemiJoin", details: n.title(), build: rows, many: many}
 	case plan.Union:
 		return access{name: "Union", details: n.title(), build: pl.findEither(n, chosen)}
 	case plan.IndexRange:
@@ -74,6 +89,14 @@ func (pl *planner) accessOf(n *Node, chosen plan.Access) access {
 		return access{name: "Node" + u.name, index: chosen.Index.ID, details: indexDetails(n.title(), chosen.Index, u.how), build: n.seekRange(u), many: n.checked(n.seekChunks(u))}
 	}
 	return scan
+}
+
+// anyRow returns n for a table that serves all rows: its properties, which may depend on the row, are not checked,
+// but keep their places among the conditions.
+func (n *Node) anyRow() *Node {
+	out := *n
+	out.Props, out.seeks = nil, n.conditions()
+	return &out
 }
 
 // scan looks at all nodes that have the labels of n.

@@ -48,9 +48,11 @@ func (b *builder) filters(rows float64) {
 			if b.used[i] || pr.searches != searches || !b.ready(b.have, pr.deps) {
 				continue
 			}
+			filter := Op{Name: "Filter", Details: pr.text, Rows: rows, build: filterStep(pr.test), sift: pr.sift()}
+			b.joinInput(&pr, &filter)
 			b.used[i] = true
 			b.reads(pr.deps)
-			b.ops = append(b.ops, Op{Name: "Filter", Details: pr.text, Rows: rows, build: filterStep(pr.test), sift: pr.sift()})
+			b.ops = append(b.ops, filter)
 		}
 	}
 }
@@ -132,6 +134,7 @@ func (b *builder) find(a action) {
 	}
 	at := len(b.ops)
 	step := Op{Name: a.access.name, Details: a.access.details, Rows: a.rows, build: a.access.build, many: a.access.many}
+	step.fills = &entitySlots{nodes: []int{n.Slot}}
 	step = b.orScan(step, n.conditions(), n.scan().build)
 	if a.access.scans {
 		step = b.lookingUp(step, n)
@@ -170,6 +173,9 @@ func (b *builder) solve(o *order, i int) bool {
 	}
 	if b.whole && i == len(o.actions)-1 && b.onlyCounted(x, a) {
 		b.ops = append(b.ops, Op{Name: "GetDegree", Details: x.title(), Rows: o.rows, build: x.degree(a.haveFrom, x.sameClause(b.earlier))})
+		if len(b.earlier) == 0 {
+			b.ops[len(b.ops)-1].counter = x.degrees(a.haveFrom)
+		}
 		return true
 	}
 	details := x.title()
@@ -190,9 +196,15 @@ func (b *builder) solve(o *order, i int) bool {
 	} else if at > 0 && b.startsForgotten(x, a, o.actions[i+1:]) {
 		b.ops[0] = covering(b.ops[0], x)
 	}
+	listed := x.variable && (pruned && b.p.lengthMatters(x) || !pruned && b.keepsList(x))
+	if x.plainWalk() && !x.bound && !listed && a.haveFrom != a.haveTo {
+		if step.fills = (&entitySlots{nodes: []int{x.end(a.haveFrom).Slot}}); !x.variable {
+			step.fills.rels = []int{x.Slot}
+		}
+	}
 	b.ops = append(b.ops, step)
 	// No later part can share a relationship with a pruned one, and any may with shortestPath.
-	if !b.p.Repeatable && !pruned && x.shortest == "" {
+	if !b.p.Repeatable && !pruned && x.shortest == "" && (listed || !x.Walks()) {
 		b.earlier = append(b.earlier, x)
 	}
 	have[x.Slot] = true
@@ -224,7 +236,9 @@ func (b *builder) check(n *Node, rows float64) {
 func (b *builder) intersect(a action) {
 	x, earlier := &intersection{node: a.node, apart: !b.p.Repeatable}, b.earlier
 	var details []string
+	fills := &entitySlots{nodes: []int{a.node.Slot}}
 	for _, leg := range a.legs {
+		fills.rels = append(fills.rels, leg.Slot)
 		for _, s := range leg.conditions() {
 			b.reads(s.deps)
 		}
@@ -236,7 +250,8 @@ func (b *builder) intersect(a action) {
 		}
 	}
 	at := len(b.ops)
-	b.ops = append(b.ops, Op{Name: "Expand(Intersect)", Details: strings.Join(details, ", "), Rows: a.rows, build: x.rows, many: x.chunks})
+	b.ops = append(b.ops, Op{Name: "Expand(Intersect)", Details: strings.Join(details, ", "), Rows: a.rows, build: x.rows, many: x.chunks, fills: fills})
+	b.ops[at].through = b.byNarrowLeg(x)
 	b.check(a.node, a.rows)
 	b.filtered(a, at)
 }
@@ -277,7 +292,7 @@ func (b *builder) join(a action) {
 		b.earlier = append(b.earlier, side.earlier...)
 	}
 	at := len(b.ops)
-	b.ops = append(b.ops, Op{Name: name, Details: strings.Join(names, ", "), Rows: a.rows, build: j.build, Side: j})
+	b.ops = append(b.ops, Op{Name: name, Details: strings.Join(names, ", "), Rows: a.rows, build: j.build, Side: j, fills: b.entities(j.slots)})
 	for i := range b.used {
 		b.used[i] = b.used[i] || side.used[i]
 	}
@@ -286,6 +301,21 @@ func (b *builder) join(a action) {
 	}
 	maps.Copy(b.outer, side.outer)
 	b.filtered(a, at)
+}
+
+// entities sorts slots into those of nodes and of single relationships; nil if there are others.
+func (b *builder) entities(slots []int) *entitySlots {
+	out := &entitySlots{}
+	for _, slot := range slots {
+		if e := b.at[slot] - len(b.p.Nodes); e < 0 {
+			out.nodes = append(out.nodes, slot)
+		} else if x := b.p.Rels[e]; !x.variable && x.plainWalk() {
+			out.rels = append(out.rels, slot)
+		} else {
+			return nil
+		}
+	}
+	return out
 }
 
 // equate gives a join the operands of an equality between its two parts, and returns the text of that condition.
@@ -433,7 +463,8 @@ func (pl *planner) chain(from *Node, hops []reachHop) string {
 // keepsList tells whether the relationships of the variable x are asked for: by
 // what follows, by a path or a group, or by another relationship, which must be none of them.
 func (pl *planner) keepsList(x *Rel) bool {
-	return pl.wanted(x.Slot) || pl.readsRel(x.Slot) || x.relsTo >= 0 || x.nodesFrom >= 0 || x.nodesTo >= 0 || len(pl.p.Rels) > 1 || len(pl.p.Paths) > 0 ||
+	return pl.wanted(x.Slot) || pl.readsRel(x.Slot) || x.relsTo >= 0 || x.nodesFrom >= 0 || x.nodesTo >= 0 || len(pl.p.Paths) > 0 ||
+		len(pl.p.sharing(x)) > 0 || slices.ContainsFunc(pl.p.Rels, func(other *Rel) bool { return other.reads[x.Slot] || !other.plainWalk() }) ||
 		pl.p.lengthMatters(x)
 }
 

@@ -19,7 +19,7 @@ const (
 // countBranch adds a step that counts the branch which the i-th action begins, if it can be counted.
 func (b *builder) countBranch(o *order, i int) bool {
 	a, p := o.actions[i], b.p
-	if !b.whole || !p.Counting || p.Once || p.Needed == nil || p.dynamic || p.Repeatable || b.r.Writes ||
+	if !b.whole || !p.Counting || p.Once || p.Needed == nil || p.dynamic || p.Repeatable || !p.batches(b.r) ||
 		len(p.Paths)+len(p.lengths) > 0 || a.haveFrom == a.haveTo || i == len(o.actions)-1 && b.onlyCounted(a.rel, a) {
 		return false
 	}
@@ -38,10 +38,11 @@ func (b *builder) countBranch(o *order, i int) bool {
 	root := &pathcount.Vertex{Branches: []pathcount.Branch{branch}}
 	from, summed := p.Nodes[c.root].Slot, len(p.Needed) == 0 && i+len(slots)/2 == len(o.actions)
 	cached := len(slots) > 2 || b.meanDegree(a.rel, a.haveFrom) > cachedDegree
-	count := func(r *eval.Run, next eval.Push) eval.Take { return c.weighing(r, root, from, summed, cached, next) }
+	counter := &nodeCounter{from, func(r *eval.Run) countAt { return c.counting(r, root, cached) }}
 	b.ops = append(b.ops, Op{
-		Name: "CountPaths", Details: a.rel.title(), Rows: a.rows, absorb: count,
-		build: func(r *eval.Run, next eval.Push) eval.Push { return r.AsChunk(count(r, next)) },
+		Name: "CountPaths", Details: a.rel.title(), Rows: a.rows, counter: counter,
+		absorb: func(r *eval.Run, next eval.Push) eval.Take { return counter.weighing(r, summed, next) },
+		build:  func(r *eval.Run, next eval.Push) eval.Push { return r.AsChunk(counter.weighing(r, summed, next)) },
 	})
 	return true
 }
@@ -87,10 +88,46 @@ func (b *builder) branch(c *countPlan, actions []action, x *Rel, haveFrom bool, 
 	return pathcount.Branch{Edges: []pathcount.Edge{edge}, Child: child}, true
 }
 
-// weighing multiplies the weight of each row by the matches of a tree at the node in a slot. With summed, nothing tells
-// the rows of a chunk apart, and one stands for all.
-func (c *countPlan) weighing(r *eval.Run, tree *pathcount.Vertex, slot int, summed, cached bool, next eval.Push) eval.Take {
+// countAt gives a number of matches for each node. It is valid until the next call.
+type countAt func(f eval.Frame, nodes []graph.NodeID) ([]int64, error)
+
+// nodeCounter counts matches that depend on nothing but the node in a slot.
+type nodeCounter struct {
+	slot int
+	link func(r *eval.Run) countAt
+}
+
+// counting counts the matches of a tree.
+func (c *countPlan) counting(r *eval.Run, tree *pathcount.Vertex, cached bool) countAt {
 	counter, counted := c.counter(r, tree), 0
+	return func(f eval.Frame, nodes []graph.NodeID) ([]int64, error) {
+		if counted += len(nodes); counted <= uncachedCounts || !cached {
+			return counter.count(f, nodes)
+		}
+		return counter.lookUp(f, nodes)
+	}
+}
+
+// degrees counts the relationships of x at its solved end.
+func (x *Rel) degrees(haveFrom bool) *nodeCounter {
+	slot, _, dir := x.sides(haveFrom)
+	return &nodeCounter{slot, func(r *eval.Run) countAt {
+		typeSet := x.typeSet(r)
+		var out []int64
+		return func(_ eval.Frame, nodes []graph.NodeID) ([]int64, error) {
+			out = zeroed(out, len(nodes))
+			if types, ok := typeSet(); ok {
+				return out, r.Graph.Degree(nodes, dir, types, out)
+			}
+			return out, nil
+		}
+	}}
+}
+
+// weighing multiplies the weight of each row by its matches. With summed, nothing tells the rows of a chunk apart, and
+// one stands for all.
+func (c *nodeCounter) weighing(r *eval.Run, summed bool, next eval.Push) eval.Take {
+	count, slot := c.link(r), c.slot
 	var nodes []graph.NodeID
 	return func(ch *eval.Chunk) error {
 		if l := ch.Lane(slot); l != nil && l.Nodes != nil {
@@ -100,10 +137,6 @@ func (c *countPlan) weighing(r *eval.Run, tree *pathcount.Vertex, slot int, summ
 			for i := range ch.N {
 				nodes = append(nodes, ch.Row(i)[slot].NodeID())
 			}
-		}
-		count := counter.lookUp
-		if counted += ch.N; counted <= uncachedCounts || !cached {
-			count = counter.count
 		}
 		counts, err := count(ch.F, nodes)
 		total := int64(0)
@@ -117,4 +150,70 @@ func (c *countPlan) weighing(r *eval.Run, tree *pathcount.Vertex, slot int, summ
 		}
 		return weigh(r, total, ch.F, next)
 	}
+}
+
+// An optional pattern that is only counted from one node needs no rows of its own. Its input waits until there is enough
+// of it to ask the store for many nodes at once.
+
+// Bounds of the rows that wait. Their number doubles up to waitingRows, for the consumer may want only a few.
+const (
+	waitingRows  = 256
+	waitingBytes = 256 << 10
+)
+
+// OptionalCounter is the outer join of rows with a pattern that is only counted.
+type OptionalCounter struct {
+	r     *eval.Run
+	slot  int
+	count countAt
+	emit  func(f eval.Frame, matches bool) error
+
+	frames  []graph.Value // of the rows that wait, one after the other
+	weights []int64
+	nodes   []graph.NodeID
+	bytes   int64
+	size    int
+}
+
+// CountOptional returns the counter for the steps of an optional pattern, or nil if they do more than count.
+func (p *Pattern) CountOptional(r *eval.Run, ops []Op, emit func(f eval.Frame, matches bool) error) *OptionalCounter {
+	if len(ops) != 2 || ops[1].counter == nil || r.Profile != nil || !p.batches(r) ||
+		!slices.ContainsFunc(p.Nodes, func(n *Node) bool { return n.Bound && n.test == nil && len(n.Props) == 0 }) {
+		return nil
+	}
+	return &OptionalCounter{r: r, slot: ops[1].counter.slot, count: ops[1].counter.link(r), emit: emit, size: 1}
+}
+
+// Push takes a row. If that has no node to count from, taken is false, and all earlier rows have been handed on.
+func (c *OptionalCounter) Push(f eval.Frame) (taken bool, err error) {
+	if f[c.slot].Kind() != graph.KindNode {
+		return false, c.Flush()
+	}
+	c.frames, c.weights = append(c.frames, f...), append(c.weights, c.r.Weight)
+	c.nodes, c.bytes = append(c.nodes, f[c.slot].NodeID()), c.bytes+eval.FrameSize(f, nil)
+	if len(c.nodes) < c.size && c.bytes < waitingBytes {
+		return true, nil
+	}
+	c.size = min(2*c.size, waitingRows)
+	return true, c.Flush()
+}
+
+// Flush hands on the rows that wait.
+func (c *OptionalCounter) Flush() error {
+	if len(c.nodes) == 0 {
+		return nil
+	}
+	width, outer := len(c.frames)/len(c.nodes), c.r.Weight
+	counts, err := c.count(c.frames[:width], c.nodes)
+	found := func(f eval.Frame) error { return c.emit(f, true) }
+	for i := 0; i < len(counts) && err == nil; i++ {
+		f := c.frames[i*width : (i+1)*width : (i+1)*width]
+		if c.r.Weight = c.weights[i]; counts[i] == 0 {
+			err = c.emit(f, false)
+		} else {
+			err = weigh(c.r, counts[i], f, found)
+		}
+	}
+	c.frames, c.weights, c.nodes, c.bytes, c.r.Weight = c.frames[:0], c.weights[:0], c.nodes[:0], 0, outer
+	return err
 }

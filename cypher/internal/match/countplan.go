@@ -52,7 +52,7 @@ type countPlan struct {
 // what is counted at a node holds for the whole run.
 func (pl *planner) countable() (shape pathcount.Pattern, c countPlan, ok bool) {
 	p := pl.p
-	if !p.Weighable || p.Repeatable || p.dynamic || pl.r.Writes || len(p.hints) > 0 ||
+	if !p.Weighable || p.Repeatable || p.dynamic || !p.batches(pl.r) || len(p.hints) > 0 ||
 		len(p.Rels) == 0 || len(p.Rels) > pathcount.RelsMax {
 		return shape, c, false
 	}

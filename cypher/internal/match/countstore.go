@@ -145,7 +145,7 @@ type leafLabel struct {
 
 // onlyLabel returns the label of a branch that could otherwise be counted by degree; nil for any other.
 func (c *countPlan) onlyLabel(r *eval.Run, b pathcount.Branch) *leafLabel {
-	if !c.plainLeaf(b) {
+	if !c.plainLeaf(b) || r.Writes { // the test reads all relationships of the types
 		return nil
 	}
 	name := ""

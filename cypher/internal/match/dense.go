@@ -75,7 +75,7 @@ func (b *builder) byFarNode(x *Rel, haveFrom bool, earlier []*Rel) []shortcut {
 		return nil
 	}
 	described := b.planNode(n, nil)
-	chosen := plan.AccessTo(&described, b.stats, func(k int) bool { return b.ready(b.have, seeks[k].deps) })
+	chosen := plan.AccessTo(&described, b.stats, func(k int) bool { return seeks[k].semi == nil && b.ready(b.have, seeks[k].deps) })
 	count := countOf(chosen, seeks)
 	if count == nil {
 		return nil

@@ -1,6 +1,10 @@
 package match
 
 import (
+	"cmp"
+	"math/bits"
+	"slices"
+
 	"graticule/cypher/internal/eval"
 	"graticule/graph"
 )
@@ -82,6 +86,61 @@ func (x *intersection) chunks(r *eval.Run, next eval.Take) eval.Push {
 
 // rows is chunks for who takes rows.
 func (x *intersection) rows(r *eval.Run, next eval.Push) eval.Push { return x.chunks(r, r.ByRow(next)) }
+
+// narrowDegree is the mean degree up to which walking a leg is quicker than choosing one for each row.
+const narrowDegree = 3
+
+// byNarrowLeg returns the intersection for chunks if one of its legs has few relationships at most nodes, and else nil.
+// It expands that leg for a whole chunk, and finds the others between their two ends.
+func (b *builder) byNarrowLeg(x *intersection) func(r *eval.Run, next eval.Take) eval.Take {
+	legs := slices.SortedStableFunc(slices.Values(x.legs), func(l, m leg) int {
+		return cmp.Compare(b.meanDegree(l.x, l.haveFrom), b.meanDegree(m.x, m.haveFrom))
+	})
+	first := legs[0]
+	if b.meanDegree(first.x, first.haveFrom) > narrowDegree {
+		return nil
+	}
+	var steps []func(r *eval.Run, next eval.Take) eval.Take
+	var solved []*Rel
+	for i, l := range legs {
+		a := action{haveFrom: l.haveFrom || i > 0, haveTo: !l.haveFrom || i > 0}
+		if steps = append(steps, l.x.through(a, slices.Concat(l.earlier, l.x.sameClause(solved)))); steps[i] == nil {
+			return nil
+		}
+		if x.apart {
+			solved = append(solved, l.x)
+		}
+	}
+	return func(r *eval.Run, next eval.Take) eval.Take {
+		narrow, byRow, typeSet := next, r.ByRow(x.chunks(r, next)), first.x.typeSet(r)
+		for _, step := range slices.Backward(steps) {
+			narrow = step(r, narrow)
+		}
+		var nodes []graph.NodeID
+		var degrees []int64
+		return func(c *eval.Chunk) error {
+			types, ok := typeSet()
+			if ok {
+				nodes, ok = nodesIn(nodes, c, first.near)
+			}
+			if !ok {
+				return nil
+			}
+			degrees = zeroed(degrees, c.N)
+			if err := r.Graph.Degree(nodes, first.dir, types, degrees); err != nil {
+				return err
+			}
+			total := int64(0)
+			for _, n := range degrees {
+				total += n
+			}
+			if total > 2*narrowDegree*int64(c.N) {
+				return byRow(c)
+			}
+			return narrow(c)
+		}
+	}
+}
 
 func (x *intersection) meeting(r *eval.Run) *meeting {
 	n := len(x.legs)
@@ -324,6 +383,13 @@ func (t *neighbours) start(near graph.NodeID) {
 	t.near = near + 1
 	clear(t.slots)
 	t.ids, t.rels, t.next = t.ids[:0], t.rels[:0], t.next[:0]
+}
+
+// startWith is start for a table that will have so many entries. It then takes no longer to clear than to fill.
+func (t *neighbours) startWith(near graph.NodeID, entries int) {
+	size := 4 << bits.Len(uint(entries))
+	t.slots = slices.Grow(t.slots[:0], size)[:size]
+	t.start(near)
 }
 
 func (t *neighbours) bytes() int64 { return int64(4*len(t.slots) + 20*cap(t.ids)) }

@@ -249,10 +249,13 @@ func (h *patternJoin) apart(f eval.Frame) bool {
 // (putoff.go). Where either side of the equality fails, the pair goes on, so that conditions decide in their order.
 func (n *Node) hashJoin(s seek, scan stepBuilder) stepBuilder {
 	return func(r *eval.Run, next eval.Push) eval.Push {
+		if len(n.Props) > 0 {
+			next = n.check(false)(r, next)
+		}
+		all := scan(r, next)
 		t := &hashTable{r: r, holding: holding{holder: r.Holder}, late: newLateJoin(r, next, n.Slot)}
 		filled := false
 		var failed []graph.NodeID
-		all := scan(r, next)
 		fill := scan(r, func(f eval.Frame) error {
 			r.Charge(1)
 			v, err := s.keyOf(r, f, n.Slot)

@@ -3,6 +3,7 @@ package match
 import (
 	"cmp"
 	"errors"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -47,8 +48,7 @@ var errNoTable = errors.New("no table of the entities is made")
 // lookupOf returns the lookup for one of the seeks whose value is ready, or nil.
 func (b *builder) lookupOf(seeks []seek, slot int) *lookup {
 	for _, s := range seeks {
-		equality := s.kind == seekEqual && s.key != keyID && s.key != keyElementID || s.kind == seekComputed
-		if equality && len(s.deps) > 0 && b.ready(b.have, s.deps) {
+		if s.hashes() && b.ready(b.have, s.deps) {
 			return &lookup{seek: s, slot: slot, stable: b.p.Stable, constant: b.p.constant}
 		}
 	}
@@ -172,6 +172,71 @@ func (b *builder) lookingUpRels(scan Op, x *Rel, earlier []*Rel) Op {
 		out.many = func(r *eval.Run, next eval.Take) eval.Push { return x.relChunks(cursors(r), earlier)(r, next) }
 	}
 	return out
+}
+
+// inputJoin is a table that can take the place of the first steps of a pattern.
+type inputJoin struct {
+	expected float64 // rows of these steps
+}
+
+// joinInput lets a table take the place of all steps so far, if these read nothing of the input and the filter that comes
+// next equates their rows with it.
+func (b *builder) joinInput(pr *predicate, filter *Op) {
+	p := b.p
+	if !b.whole || !b.fixed() || p.dynamic || p.Ordered || len(b.outer) > 0 || len(b.ops) == 0 || b.ops[0].reversal != nil ||
+		len(p.Paths)+len(p.lengths) > 0 || slices.ContainsFunc(p.Rels, func(x *Rel) bool { return x.variable || !x.plainWalk() }) ||
+		slices.ContainsFunc(b.ops, func(o Op) bool { return o.counter != nil || o.sift != nil && o.Name != "Filter" }) {
+		return
+	}
+	for k, input := range pr.operands {
+		if own := pr.operands[1-k]; len(b.elements(input.deps)) == 0 && len(b.elements(own.deps)) == len(own.deps) {
+			side := &patternJoin{Side: slices.Clone(b.ops), slots: slices.Sorted(maps.Keys(b.have)), probed: input.value, stored: own.value}
+			j := &inputJoin{expected: b.ops[len(b.ops)-1].Rows}
+			b.ops[0].reversal = &reversal{ops: []Op{{Name: "ValueHashJoin", build: side.build}}, replaces: len(b.ops), input: j}
+			j.watch(filter)
+			return
+		}
+	}
+}
+
+// compared returns the number of rows that have come to the filter in a run.
+func (j *inputJoin) compared(r *eval.Run) *int {
+	if StateOf(r).compared == nil {
+		StateOf(r).compared = map[*inputJoin]*int{}
+	}
+	if StateOf(r).compared[j] == nil {
+		StateOf(r).compared[j] = new(int)
+	}
+	return StateOf(r).compared[j]
+}
+
+// watch makes the filter count its rows.
+func (j *inputJoin) watch(filter *Op) {
+	build, sieve := filter.build, filter.sift
+	filter.build = func(r *eval.Run, next eval.Push) eval.Push {
+		step, n := build(r, next), j.compared(r)
+		return func(f eval.Frame) error { *n++; return step(f) }
+	}
+	filter.sift = func(r *eval.Run) eval.Take {
+		sift, n := sieve(r), j.compared(r)
+		return func(c *eval.Chunk) error { *n += c.N; return sift(c) }
+	}
+}
+
+// link returns a step that scans until that has cost as much as the table, and then joins. A scan that its consumer ends
+// early counts by its rows.
+func (j *inputJoin) link(r *eval.Run, scan, join eval.Push) eval.Push {
+	scans, complete, compared := 0, 0, j.compared(r)
+	return func(f eval.Frame) error {
+		if scans++; complete >= lookupRows || scans > lookupRows && float64(*compared) > lookupRows*j.expected {
+			return join(f)
+		}
+		err := scan(f)
+		if err == nil {
+			complete++
+		}
+		return err
+	}
 }
 
 // relsByID is a cursor over those of some relationships that exist and have one of the types, if any are given.

@@ -20,6 +20,8 @@ type planned struct {
 	schema  uint64
 	watched []watched
 
+	cost, rows float64 // of enumerating the solutions, as estimated
+
 	listSizes map[int]int // as in run
 }
 
@@ -80,7 +82,10 @@ func (p *Pattern) planFor(r *eval.Run) *planned {
 	} else {
 		now := newPlanner(r, p)
 		pl.Ops, pl.Ordered = now.order()
-		pl.asked, pl.watched = now.stats, now.watched
+		pl.asked, pl.watched, pl.cost, pl.rows = now.stats, now.watched, now.cost, now.rows
+		for i := range pl.Ops {
+			pl.Ops[i].batched = r.Writes && p.batches(r)
+		}
 	}
 	pl.asked.r = nil // see planning
 	p.planned.Store(pl)
@@ -95,6 +100,8 @@ type planner struct {
 	at      map[int]int  // elements of the query by slot
 	stats   *statistics
 	watched []watched
+
+	cost, rows float64 // of the best plan
 }
 
 func newPlanner(r *eval.Run, p *Pattern) *planner {
@@ -136,6 +143,7 @@ type order struct {
 // order gives the steps of the cheapest plan.
 func (pl *planner) order() ([]Op, *orderedScan) {
 	best := pl.best()
+	pl.cost, pl.rows = best.Cost, best.Rows
 	ops, sorted := pl.steps(pl.actions(best))
 	if sorted == nil {
 		if o := pl.led(best); o != nil {

@@ -55,6 +55,8 @@ type Pattern struct {
 	// In a statement that writes, stable tells that what it reads does not change while its steps exist, and constant
 	// that it does not change at all.
 	Stable, constant bool
+	// Awaited tells that no write begins before the pattern has given its last row.
+	Awaited bool
 	// whole tells that the consumer takes all rows, so that the pattern may be
 	// solved in parts that are joined.
 	whole bool
@@ -152,6 +154,7 @@ type predicate struct {
 	labels bool    // a test of labels that the node knows of
 	// Of a pattern or a subquery within it, which takes longer than all else.
 	searches bool
+	semi     *semiJoin // that can find one of its nodes; may be nil
 	// Of all(x IN nodes(path) WHERE …), or relationships(path): the condition
 	// alone, so that a search need not go where it fails. nil for any other.
 	each       eval.Expr

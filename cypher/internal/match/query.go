@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"graticule/cypher/ast"
+	"graticule/cypher/internal/eval"
 	"graticule/cypher/plan"
 	"graticule/graph"
 )
@@ -38,6 +39,12 @@ func (pl *planner) query() *plan.Query {
 
 // fixed tells whether what the pattern reads stays as it is for as long as its steps exist.
 func (pl *planner) fixed() bool { return !pl.r.Writes || pl.p.Stable }
+
+// batches tells whether the pattern may read ahead of its consumer. Behind a limit, a statement that writes would
+// conflict over entities that it did not need.
+func (p *Pattern) batches(r *eval.Run) bool {
+	return !r.Writes || p.Awaited && p.whole && p.Wish == nil
+}
 
 // planNode describes a node: the properties of the pattern and then the seeks
 // are its conditions. The values of parameters are told for some keys.
@@ -99,6 +106,9 @@ func (pl *planner) planCondition(s seek, when known) plan.Condition {
 			c.Value = &v
 		}
 	}
+	if s.semi != nil {
+		c.Rows, c.Cost = s.semi.estimate(pl)
+	}
 	if s.kind == seekEither {
 		for _, e := range s.either {
 			c.Either = append(c.Either, pl.planCondition(e, when))
@@ -158,6 +168,9 @@ func (pl *planner) planPredicate(pr *predicate) (plan.Predicate, bool) {
 		}
 	}
 	switch {
+	case pr.semi != nil:
+		rows, _ := pr.semi.estimate(pl)
+		out.Selectivity = min(opaque, max(rows, leastRows)/pr.semi.among(pl))
 	case pr.labels && len(out.Deps) == 1, len(pr.notes) > 0 && len(out.Deps) <= 1:
 		out.Selectivity = 1 // the node knows
 	case len(pr.notes) > 0:

@@ -55,6 +55,11 @@ func KnownOf(e ast.Expr) known {
 		return knownParameter
 	case *ast.Unary:
 		return KnownOf(e.Operand)
+	case *ast.Call:
+		temporal := []string{"date", "time", "localtime", "datetime", "localdatetime"}
+		if len(e.Args) == 1 && slices.Contains(temporal, logical.FunctionName(e)) {
+			return KnownOf(e.Args[0])
+		}
 	case *ast.List:
 		most := knownAlways
 		for _, x := range e.Items {
@@ -77,9 +82,10 @@ type seek struct {
 	of          eval.Expr // of seekComputed: an expression of the entity alone
 	known       known     // of value
 	deps        map[int]bool
-	tentative   bool   // its value may fail for a row that has to pass all the same
-	either      []seek // of the branches of a disjunction
-	list        int    // numbers the list of IN from 1, if its length can be measured
+	tentative   bool      // its value may fail for a row that has to pass all the same
+	either      []seek    // of the branches of a disjunction
+	semi        *semiJoin // of plan.Related
+	list        int       // numbers the list of IN from 1, if its length can be measured
 }
 
 // conjunct adds a condition to a pattern.
@@ -106,6 +112,7 @@ func (c *Compiler) conjunct(p *Pattern, condition logical.Condition) {
 	pr.notes = slices.Clone(p.noted)
 	_, pr.labels = e.(*ast.LabelPredicate)
 	pr.searches = ast.Any(e, logical.IsSearch)
+	pr.semi = c.semiJoins(p, e, pr.deps)
 	pr.reads = ReadsOf(e, c.Scope.Slots, nil)
 	pr.differs, pr.alternatives = differs(e), c.alternatives(p, e)
 	if len(p.Rels) > 0 {
@@ -272,6 +279,29 @@ func (c *Compiler) seekComputed(p *Pattern, of, value ast.Expr) {
 			p.note(slot, seek{kind: seekComputed, key: plan.KeyComputed, of: c.Expr(of), value: c.Expr(value), deps: deps})
 		}
 	}
+}
+
+// hashes tells whether s is an equality with a value of the row, which a table can answer.
+func (s seek) hashes() bool {
+	return len(s.deps) > 0 && (s.kind == seekEqual && s.key != keyID && s.key != keyElementID || s.kind == seekComputed)
+}
+
+// and returns the equality that holds where two on the entity in a slot do.
+func (s seek) and(other seek, slot int) seek {
+	pair := func(first, second eval.Expr) eval.Expr {
+		return func(r *eval.Run, f eval.Frame) (graph.Value, error) {
+			a, err := first(r, f)
+			if err != nil || a.IsNull() {
+				return graph.Null, err
+			}
+			b, err := second(r, f)
+			return graph.List([]graph.Value{a, b}), err
+		}
+	}
+	key := func(s seek) eval.Expr {
+		return func(r *eval.Run, f eval.Frame) (graph.Value, error) { return s.keyOf(r, f, slot) }
+	}
+	return seek{kind: seekComputed, of: pair(key(s), key(other)), value: pair(s.value, other.value)}
 }
 
 // keyOf returns what an equality compares of the entity in a slot.

@@ -19,6 +19,7 @@ type reversal struct {
 	ops      []Op
 	replaces int // so many steps
 	prefer   func(r *eval.Run, f eval.Frame) (bool, error)
+	input    *inputJoin // decides in place of prefer, where the other way is a table
 }
 
 // chainAt returns the relationships that the first actions solve, in order, if they lead from one solved node through
@@ -125,6 +126,9 @@ func (x *Rel) degreeAt(r *eval.Run, f eval.Frame, atFrom bool) (int64, error) {
 // link returns the step that chooses for each row between usual and the reversal, which leads to next.
 func (v *reversal) link(r *eval.Run, usual, next eval.Push) eval.Push {
 	back := linkSteps(r, v.ops, next, nil)
+	if v.input != nil {
+		return v.input.link(r, usual, back)
+	}
 	return func(f eval.Frame) error {
 		reverse, err := v.prefer(r, f)
 		switch {

@@ -5,6 +5,7 @@ import "graticule/cypher/internal/eval"
 // State is what the patterns of a statement keep for one run.
 type State struct {
 	lookups   map[*lookup]*lookupTable
+	compared  map[*inputJoin]*int
 	instances []*instance
 	plans     map[*Pattern]*planned // of patterns whose rows are to come in order
 	listSizes map[int]int           // of the lists of IN that were measured, by their numbers

@@ -24,6 +24,9 @@ type Op struct {
 
 	through func(r *eval.Run, next eval.Take) eval.Take // the step from chunks to chunks; nil when it cannot
 	absorb  func(r *eval.Run, next eval.Push) eval.Take // the step for chunks that come in; nil when it takes rows only
+	fills   *entitySlots                                // all that it solves, if that is single entities and it leaves the weight alone; else nil
+	counter *nodeCounter                                // of a step that only multiplies the weight by what that counts; else nil
+	batched bool                                        // it may use chunks although the statement writes
 }
 
 // instance is a pattern built once for a run and used for many rows, each with its own emit.
@@ -108,9 +111,9 @@ func linkSteps(r *eval.Run, ops []Op, emit eval.Push, many eval.Take) eval.Push 
 		if behind != nil {
 			behind[i] = emit
 		}
-		row := countingCalls(r, o, o.build(r, countingRows(r, o, emit)))
+		var row eval.Push
 		switch {
-		case r.Writes || r.Profile != nil:
+		case r.Writes && !o.batched || r.Profile != nil:
 			many = nil
 		case o.absorb != nil:
 			many = o.absorb(r, emit)
@@ -119,15 +122,21 @@ func linkSteps(r *eval.Run, ops []Op, emit eval.Push, many eval.Take) eval.Push 
 				many = r.ByRow(emit)
 			}
 			many = r.Sieved(o.sift, many)
-		case o.through != nil && o.reversal == nil && many != nil:
+		case many == nil:
+		case o.through != nil && o.reversal == nil:
 			if o.many != nil {
 				row = o.many(r, many)
 			}
 			many = o.through(r, many)
-		case o.many != nil && many != nil:
+		case o.fills != nil && o.reversal == nil && i > 0:
+			row, many = collecting(r, o, emit, many)
+		case o.many != nil:
 			row, many = o.many(r, many), nil
 		default:
 			many = nil
+		}
+		if row == nil {
+			row = countingCalls(r, o, o.build(r, countingRows(r, o, emit)))
 		}
 		if emit = row; o.reversal != nil {
 			emit = o.reversal.link(r, row, behind[i+o.reversal.replaces-1])

@@ -22,9 +22,15 @@ type gatherer struct {
 	from, to []graph.NodeID
 	request  graph.ExpandRequest
 	found    graph.Adjacency
-	rows     []int32 // of the input, for each row of the output
-	lanes    []eval.Lane
-	out      eval.Chunk
+	table    neighbours
+	derived
+}
+
+// derived is a chunk whose rows each extend a row of another.
+type derived struct {
+	rows  []int32 // of the input, for each row of the output
+	lanes []eval.Lane
+	out   eval.Chunk
 }
 
 // through returns the step that solves x for a chunk, or nil if x needs a row.
@@ -43,10 +49,7 @@ func (x *Rel) through(a action, earlier []*Rel) func(r *eval.Run, next eval.Take
 				return nil
 			}
 			b := eval.Buffers()
-			if b.More == nil {
-				b.More = &gatherer{}
-			}
-			g := b.More.(*gatherer)
+			g := gathererIn(&b.More)
 			g.x, g.earlier, g.toSlot = x, earlier, toSlot
 			defer func() {
 				g.x, g.earlier, g.out.F = nil, nil, nil
@@ -72,6 +75,46 @@ func (x *Rel) through(a action, earlier []*Rel) func(r *eval.Run, next eval.Take
 	}
 }
 
+// gathererIn returns the gatherer that goes with some buffers.
+func gathererIn(more *any) *gatherer {
+	if *more == nil {
+		*more = &gatherer{}
+	}
+	return (*more).(*gatherer)
+}
+
+// pairs finds the relationships between from[i] and to[i]. Where one end is the same node in all rows and has few enough
+// relationships, it probes a table of these. That is left to transactions that only read: it reads more than the pairs.
+func (g *gatherer) pairs(r *eval.Run, dir graph.Direction, types []graph.TypeID) error {
+	same := func(ids []graph.NodeID) bool {
+		return len(ids) > fewRows && !slices.ContainsFunc(ids, func(id graph.NodeID) bool { return id != ids[0] })
+	}
+	near, far, walked := g.from, g.to, dir
+	if !same(near) {
+		near, far, walked = far, near, dir.Reverse()
+	}
+	if _, reads := r.Graph.FixedNodes(graph.AnyLabel); !reads || !same(near) ||
+		r.Graph.Degree(near[:1], walked, types, r.DegreeArg[:]) != nil || r.DegreeArg[0] > int64(tablePays*len(near)) {
+		return r.Graph.ExpandInto(g.from, g.to, dir, types, &g.found)
+	}
+	t := &g.table
+	t.startWith(near[0], int(r.DegreeArg[0]))
+	err := r.ExpandAll(near[0], walked, types, func(a *graph.Adjacency) error {
+		for k, rel := range a.Rel {
+			t.add(a.Neighbour[k], rel)
+		}
+		return nil
+	})
+	g.found.Reset()
+	for i, id := range far {
+		for at := t.get(id); at >= 0; at = t.next[at] {
+			g.found.Rel, g.found.Neighbour = append(g.found.Rel, t.rels[at]), append(g.found.Neighbour, g.to[i])
+		}
+		g.found.EndSource()
+	}
+	return err
+}
+
 // nodesIn puts the node that a slot has in each row into a buffer; ok=false unless all are nodes.
 func nodesIn(buffer []graph.NodeID, c *eval.Chunk, slot int) (_ []graph.NodeID, ok bool) {
 	if l := c.Lane(slot); l != nil {
@@ -90,7 +133,7 @@ func (g *gatherer) between(r *eval.Run, c *eval.Chunk, types []graph.TypeID, nex
 	if g.to, ok = nodesIn(g.to, c, g.x.To.Slot); !ok {
 		return nil
 	}
-	if err := cmp.Or(r.Graph.ExpandInto(g.from, g.to, g.x.Direction, types, &g.found), r.Check()); err != nil {
+	if err := cmp.Or(g.pairs(r, g.x.Direction, types), r.Check()); err != nil {
 		return err
 	}
 	g.toSlot = -1
@@ -113,12 +156,17 @@ func (g *gatherer) emit(c *eval.Chunk, first int, next eval.Take) error {
 	if n == 0 {
 		return nil
 	}
-	for len(g.lanes) < len(c.Lanes) {
-		g.lanes = append(g.lanes, eval.Lane{})
-	}
 	g.out = eval.Chunk{F: c.F, N: n, Lanes: append(g.out.Lanes[:0], eval.Lane{Slot: g.x.Slot, Rels: a.Rel[:n]})}
 	if g.toSlot >= 0 {
 		g.out.Lanes = append(g.out.Lanes, eval.Lane{Slot: g.toSlot, Nodes: a.Neighbour[:n]})
+	}
+	return next(g.inherit(c))
+}
+
+// inherit completes the output with the lanes of the input.
+func (g *derived) inherit(c *eval.Chunk) *eval.Chunk {
+	for len(g.lanes) < len(c.Lanes) {
+		g.lanes = append(g.lanes, eval.Lane{})
 	}
 	for k, l := range c.Lanes {
 		if buffer := &g.lanes[k]; l.Nodes != nil {
@@ -130,7 +178,7 @@ func (g *gatherer) emit(c *eval.Chunk, first int, next eval.Take) error {
 		}
 		g.out.Lanes = append(g.out.Lanes, l)
 	}
-	return next(&g.out)
+	return &g.out
 }
 
 func gather[ID any](buffer, ids []ID, rows []int32) []ID {
@@ -154,6 +202,110 @@ func (g *gatherer) dropUsed(c *eval.Chunk, slot int) {
 		}
 	}
 	g.rows = g.rows[:n]
+}
+
+// entitySlots are the slots of some nodes and of some relationships.
+type entitySlots struct{ nodes, rels []int }
+
+// A collector takes chunks through a step that works on one row at a time, such as a hash probe, an intersection or a
+// walk. It gathers what the step finds for many rows, so that the steps behind it get full chunks again.
+type collector struct {
+	derived
+	step  eval.Push
+	emit  eval.Push
+	next  eval.Take
+	found []eval.Lane // what the step fills; the first have nodes
+	nodes int
+	in    *eval.Chunk // whose row at the step works on; nil if it works on any other
+	at    int
+	busy  bool
+	size  int // of the next chunk. It begins at one and doubles, for the consumer may not want more
+}
+
+// collecting links a step for rows and for chunks, in front of consumers of both.
+func collecting(r *eval.Run, o *Op, emit eval.Push, next eval.Take) (eval.Push, eval.Take) {
+	g := &collector{emit: emit, next: next, nodes: len(o.fills.nodes), size: 1}
+	for _, slot := range slices.Concat(o.fills.nodes, o.fills.rels) {
+		g.found = append(g.found, eval.Lane{Slot: slot})
+	}
+	if o.many != nil {
+		g.step = o.many(r, g.addChunk)
+	} else {
+		g.step = o.build(r, g.add)
+	}
+	return g.step, g.take
+}
+
+func (g *collector) take(c *eval.Chunk) (err error) {
+	if g.busy { // a nested use, by the consumer
+		return c.Each(g.step)
+	}
+	g.in, g.busy = c, true
+	for g.at = 0; g.at < c.N && err == nil; g.at++ {
+		err = g.step(c.Row(g.at))
+	}
+	g.at = 0
+	if err = cmp.Or(g.flush(), err); err != nil {
+		g.size = 1
+	}
+	g.in, g.busy = nil, false
+	return err
+}
+
+func (g *collector) add(f eval.Frame) error {
+	if g.in == nil || &f[0] != &g.in.F[0] { // rows that a join had put off have a frame of their own
+		return g.pass(func() error { return g.emit(f) })
+	}
+	for k := range g.found {
+		if l := &g.found[k]; k < g.nodes {
+			l.Nodes = append(l.Nodes, f[l.Slot].NodeID())
+		} else {
+			l.Rels = append(l.Rels, f[l.Slot].RelID())
+		}
+	}
+	if g.rows = append(g.rows, int32(g.at)); len(g.rows) < g.size {
+		return nil
+	}
+	return g.flush()
+}
+
+func (g *collector) addChunk(c *eval.Chunk) error {
+	if g.in == nil || c.N >= eval.FirstChunkRows {
+		return g.pass(func() error { return g.next(c) })
+	}
+	return c.Each(g.add)
+}
+
+// pass calls the consumer, after it has had all earlier rows.
+func (g *collector) pass(consume func() error) error {
+	if err := g.flush(); err != nil {
+		return err
+	}
+	return g.aside(consume)
+}
+
+// aside calls the consumer, and then gives the frame the input row back.
+func (g *collector) aside(consume func() error) error {
+	in := g.in
+	g.in = nil
+	err := consume()
+	if g.in = in; in != nil {
+		in.Row(g.at)
+	}
+	return err
+}
+
+func (g *collector) flush() error {
+	if g.in == nil || len(g.rows) == 0 {
+		return nil
+	}
+	g.out = eval.Chunk{F: g.in.F, N: len(g.rows), Lanes: append(g.out.Lanes[:0], g.found...)}
+	out := g.inherit(g.in)
+	for k := range g.found {
+		g.found[k].Nodes, g.found[k].Rels = g.found[k].Nodes[:0], g.found[k].Rels[:0]
+	}
+	g.rows, g.size = g.rows[:0], min(2*g.size, eval.ChunkRows)
+	return g.aside(func() error { return g.next(out) })
 }
 
 // related compiles (a)-[:TYPE]-(b) on two variables, or its negation, as a semi or anti join of a whole chunk. It
@@ -184,23 +336,23 @@ func (c *Compiler) related(e ast.Expr, row eval.Vector) eval.Vector {
 		return nil
 	}
 	return func(r *eval.Run, c *eval.Chunk, out *graph.Column) error {
-		b, e := eval.Buffers(), r.Expander()
+		b := eval.Buffers()
 		defer eval.GiveBack(b)
-		defer r.Release(e)
+		g := gathererIn(&b.More)
 		types, exist := r.TypeIDs(names)
 		var nodes [2]bool
-		b.Nodes, nodes[0] = nodesIn(b.Nodes, c, slots[0])
-		b.Others, nodes[1] = nodesIn(b.Others, c, slots[1])
+		g.from, nodes[0] = nodesIn(g.from, c, slots[0])
+		g.to, nodes[1] = nodesIn(g.to, c, slots[1])
 		if !exist || !nodes[0] || !nodes[1] {
 			return row(r, c, out)
 		}
-		if err := r.Graph.ExpandInto(b.Nodes, b.Others, x.Direction, types, &e.Out); err != nil {
+		if err := g.pairs(r, x.Direction, types); err != nil {
 			return err
 		}
 		out.Reset()
 		out.Kind = graph.KindBool
 		for i := range c.N {
-			out.Bits = append(out.Bits, eval.Bit((e.Out.Offset[i+1] > e.Out.Offset[i]) != negated))
+			out.Bits = append(out.Bits, eval.Bit((g.found.Offset[i+1] > g.found.Offset[i]) != negated))
 		}
 		return r.Check()
 	}

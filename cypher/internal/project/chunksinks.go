@@ -51,7 +51,14 @@ func (s *projectSink) PushChunk(c *eval.Chunk) error {
 		return to.PushChunk(&s.chunk)
 	}
 	top, keys := s.topKeys()
+	sort, sorts := s.next.(*sortSink)
+	if sorts {
+		defer sort.computeKeys(c)()
+	}
 	for i := range c.N {
+		if sorts {
+			sort.givenAt = i
+		}
 		if top != nil {
 			if bar := top.bar(); bar != nil { // which comes nearer on the way
 				if head, _ := top.keys[0].head(keys.At(i)); head > bar.heads[0] {
@@ -70,6 +77,27 @@ func (s *projectSink) PushChunk(c *eval.Chunk) error {
 		}
 	}
 	return nil
+}
+
+// computeKeys computes the keys that are no items for all rows of a chunk, until forget is called.
+func (s *sortSink) computeKeys(c *eval.Chunk) (forget func()) {
+	for _, k := range s.keys {
+		var column *graph.Column
+		if k.item < 0 && k.many != nil {
+			if column = eval.GetColumn(); k.many(s.r, c, column) != nil {
+				column = nil // its row meets the error again
+			}
+		}
+		s.given = append(s.given, column)
+	}
+	return func() {
+		for _, column := range s.given {
+			if column != nil {
+				eval.PutColumn(column)
+			}
+		}
+		s.given = s.given[:0]
+	}
 }
 
 // topKeys gives a sort with a limit that follows, and the column of its first key
@@ -119,9 +147,8 @@ func (s *FilterSink) PushChunk(c *eval.Chunk) error {
 type groupColumns struct {
 	keys     []*graph.Column
 	argument *graph.Column
-	ints     map[int64]*group // groups by the one key, when that is an INTEGER
-	small    []*group         // of them, those of keys from 0 on
-	groups   []*group         // of each row
+	small    []*group // by the one key, when that is a small INTEGER
+	groups   []*group // of each row
 	values   []graph.Value
 }
 
@@ -278,46 +305,31 @@ func (s *GroupSink) groupsOf(c *eval.Chunk) error {
 	}
 	byInt := len(s.P.keys) == 1 && !cols.keys[0].Boxed && !cols.keys[0].Mixed && cols.keys[0].Kind == graph.KindInt
 	for i := range c.N {
-		var key int64
-		if byInt {
-			key = int64(cols.keys[0].Bits[i])
-			if key >= 0 && key < int64(len(cols.small)) && cols.small[key] != nil {
-				cols.groups = append(cols.groups, cols.small[key])
-				continue
-			}
-			if g := cols.ints[key]; g != nil {
-				cols.groups = append(cols.groups, g)
-				continue
-			}
+		small := byInt && cols.keys[0].Bits[i] < smallKeys
+		if small && cols.small != nil && cols.small[cols.keys[0].Bits[i]] != nil {
+			cols.groups = append(cols.groups, cols.small[cols.keys[0].Bits[i]])
+			continue
 		}
 		cols.values = cols.values[:0]
-		for k := range s.P.keys {
-			cols.values = append(cols.values, cols.keys[k].At(i))
+		for _, key := range cols.keys {
+			cols.values = append(cols.values, key.At(i))
 		}
-		g, err := s.find(s.Place+1+int64(i), cols.values, c.Row(i))
-		if err != nil {
-			return err
+		g := s.known(cols.values)
+		if g == nil {
+			var err error
+			if g, err = s.create(s.Place+1+int64(i), cols.values, c.Row(i)); err != nil {
+				return err
+			}
 		}
-		if byInt && g != nil {
-			s.remember(key, g)
+		if small && s.Place >= eval.ChunkRows { // fewer rows are not worth the array
+			if cols.small == nil {
+				cols.small = make([]*group, smallKeys)
+			}
+			cols.small[cols.keys[0].Bits[i]] = g
 		}
 		cols.groups = append(cols.groups, g)
 	}
 	return nil
-}
-
-func (s *GroupSink) remember(key int64, g *group) {
-	if key >= 0 && key < smallKeys {
-		if s.Cols.small == nil {
-			s.Cols.small = make([]*group, smallKeys)
-		}
-		s.Cols.small[key] = g
-		return
-	}
-	if s.Cols.ints == nil {
-		s.Cols.ints = map[int64]*group{}
-	}
-	s.Cols.ints[key] = g
 }
 
 // Release gives the columns back.

@@ -17,13 +17,14 @@ type GroupSink struct {
 	r          *eval.Run
 	P          *Projection
 	level      int // of partitions
-	groups     map[string]*group
+	groups     groupTable
+	memory     groupMemory
 	Order      []*group
 	held       int64
 	key        []byte
 	values     []graph.Value // of the keys of the row at hand
 	args       []graph.Value // of the aggregates
-	recent     *group        // the last one that was found by a long key
+	recent     *group        // the last one that was found
 	recentKeys []graph.Value
 	last       eval.Frame     // of the newest group
 	Place      int64          // rows that came so far
@@ -38,10 +39,19 @@ type GroupSink struct {
 }
 
 func NewGroupSink(r *eval.Run, p *Projection, next eval.Sink, enough *eval.Enough) *GroupSink {
-	return &GroupSink{r: r, P: p, groups: map[string]*group{}, args: make([]graph.Value, len(p.Aggs)), seen: eval.Dedup{R: r}, next: next, enough: enough}
+	return &GroupSink{r: r, P: p, args: make([]graph.Value, len(p.Aggs)), seen: eval.Dedup{R: r}, next: next, enough: enough}
+}
+
+// groupMemory is where the parts of new groups are taken from.
+type groupMemory struct {
+	groups slab[group]
+	keys   slab[byte]
+	frames slab[graph.Value]
+	accs   slab[fn.Accumulator]
 }
 
 type group struct {
+	key    []byte
 	number int64
 	place  int64 // of its first row
 	f      eval.Frame
@@ -138,26 +148,30 @@ func (s *GroupSink) putOff(place, weight int64, keys, args []graph.Value, f eval
 	return s.Late.Put(s.key, record)
 }
 
-// longKey is the length from which on a key takes longer to make than to compare with the one before.
-const longKey = 256
+// known gives the group of the keys' values, nil if there is none yet.
+func (s *GroupSink) known(values []graph.Value) *group {
+	if s.recent != nil && slices.Equal(values, s.recentKeys) { // identical, so a long list need not be read
+		return s.recent
+	}
+	s.recent, s.recentKeys = s.groups.get(values), append(s.recentKeys[:0], values...)
+	return s.recent
+}
 
 // find gives the group of the keys' values, a new one for the first row f; nil
 // when there is no memory for it.
 func (s *GroupSink) find(place int64, values []graph.Value, f eval.Frame) (*group, error) {
-	if s.recent != nil && slices.Equal(values, s.recentKeys) { // identical, so a long list need not be read
-		return s.recent, nil
-	}
-	s.key = s.key[:0]
-	for _, v := range values {
-		s.key = graph.AppendKey(s.key, v)
-	}
-	if g := s.groups[string(s.key)]; g != nil || s.Late != nil {
-		if len(s.key) > longKey {
-			s.recent, s.recentKeys = g, append(s.recentKeys[:0], values...)
-		}
+	if g := s.known(values); g != nil {
 		return g, nil
 	}
-	n := int64(len(s.key)) + eval.FrameSize(f, s.last) + 208 + int64(96*len(s.P.Aggs))
+	return s.create(place, values, f)
+}
+
+// create makes the group that known has just missed; nil when there is no memory for it.
+func (s *GroupSink) create(place int64, values []graph.Value, f eval.Frame) (*group, error) {
+	if s.Late != nil {
+		return nil, nil
+	}
+	n := int64(len(s.groups.key)) + eval.FrameSize(f, s.last) + 208 + int64(96*len(s.P.Aggs))
 	err := s.grow(n)
 	switch {
 	case err == nil && s.r.Outgrown(s.held+n) && len(s.Order) > 0:
@@ -171,7 +185,7 @@ func (s *GroupSink) find(place int64, values []graph.Value, f eval.Frame) (*grou
 		return nil, err
 	}
 	s.held += n
-	g, err := s.open(slices.Clone(f))
+	g, err := s.open(append(s.memory.frames.take(len(f), len(s.Order))[:0], f...))
 	if err != nil {
 		return nil, err
 	}
@@ -179,8 +193,9 @@ func (s *GroupSink) find(place int64, values []graph.Value, f eval.Frame) (*grou
 	for i, k := range s.P.keys {
 		g.f[s.P.Slots[k]] = values[i]
 	}
-	s.groups[string(s.key)] = g
-	s.Order = append(s.Order, g)
+	g.key = append(s.memory.keys.take(len(s.groups.key), len(s.Order))[:0], s.groups.key...)
+	s.groups.put(g)
+	s.Order, s.recent = append(s.Order, g), g
 	return g, nil
 }
 
@@ -217,8 +232,12 @@ func (s *GroupSink) add(g *group, i int, v graph.Value) error {
 }
 
 func (s *GroupSink) open(f eval.Frame) (*group, error) {
-	g := &group{f: f, accs: make([]fn.Accumulator, len(s.P.Aggs)), seen: make([]eval.DistinctSet, len(s.P.Aggs))}
+	g := &s.memory.groups.take(1, len(s.Order))[0]
+	g.f, g.accs = f, s.memory.accs.take(len(s.P.Aggs), len(s.Order))
 	for i, a := range s.P.Aggs {
+		if a.Distinct && g.seen == nil {
+			g.seen = make([]eval.DistinctSet, len(s.P.Aggs))
+		}
 		if a.Fold != nil {
 			g.accs[i] = eval.Folding{Folder: a.Fold.Fold(&s.r.Context)}
 			continue
@@ -289,7 +308,7 @@ func (s *GroupSink) finish(give func(place int64, f eval.Frame) error) error {
 			}
 		}
 	}
-	s.groups, s.Order, s.last, s.recent = nil, nil, nil, nil
+	s.groups, s.memory, s.Order, s.last, s.recent = groupTable{}, groupMemory{}, nil, nil, nil
 	s.r.Shrink(s.held)
 	s.held = 0
 	if s.Late == nil {

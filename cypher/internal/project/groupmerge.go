@@ -55,5 +55,5 @@ func (s *GroupSink) SettleOrder() {
 // Forget gives all groups up.
 func (s *GroupSink) Forget() {
 	s.r.Shrink(s.held)
-	s.groups, s.Order, s.held, s.last, s.Late, s.Place = map[string]*group{}, nil, 0, nil, nil, 0
+	s.groups, s.Order, s.held, s.last, s.recent, s.Late, s.Place = groupTable{}, nil, 0, nil, nil, nil, 0
 }

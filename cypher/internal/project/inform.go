@@ -18,12 +18,12 @@ func (c *Compiler) Inform(p *match.Pattern, optional bool, proj *ast.Projection,
 	}
 	own := p.OwnSlots()
 	counting := len(out.Aggs) > 0
-	// count(v) of an entity that the pattern always finds is count(*).
+	// count(v) of an entity of the pattern is count(*), or for an optional pattern asks only whether it has matched.
 	counted := map[*ast.Call]bool{}
 	for _, a := range out.Aggs {
 		switch {
 		case a.Star:
-		case a.Name == "count" && !a.Distinct && !optional && a.Variable != nil && own[out.before.Slots[a.Variable.Name]] &&
+		case a.Name == "count" && !a.Distinct && a.Variable != nil && own[out.before.Slots[a.Variable.Name]] &&
 			(eval.IsEntity(out.before.Kinds[a.Variable.Name]) || out.before.Kinds[a.Variable.Name] == eval.PathVar):
 			counted[a.Call] = true
 		default:
@@ -35,7 +35,7 @@ func (c *Compiler) Inform(p *match.Pattern, optional bool, proj *ast.Projection,
 	}
 	if counting {
 		for _, a := range out.Aggs {
-			a.Star = true
+			a.Star = a.Star || !optional
 		}
 	} else {
 		counted = nil

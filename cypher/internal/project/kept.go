@@ -77,7 +77,7 @@ func (s *GroupSink) finishKept(give func(*group) error) error {
 	if err := s.writeKept(); err != nil {
 		return err
 	}
-	s.kept.back, s.groups = true, nil
+	s.kept.back, s.groups = true, groupTable{}
 	ranges, err := s.keptRanges()
 	if err != nil {
 		return err
@@ -110,7 +110,9 @@ func (s *GroupSink) finishKept(give func(*group) error) error {
 			if err := give(s.Order[n]); err != nil {
 				return err
 			}
-			s.Order[n] = nil // with its values
+			clear(s.Order[n].f) // its values must not stay with the groups that share its memory
+			clear(s.Order[n].accs)
+			*s.Order[n] = group{}
 		}
 		s.r.Shrink(s.held - held)
 		s.held, s.kept.held = held, 0

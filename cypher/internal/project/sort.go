@@ -26,8 +26,10 @@ type sortSink struct {
 	runs        []*spill.File
 	spilled     int64 // how many rows arrived before those at hand
 	scratch     []graph.Value
-	most        int            // rows to keep; < 0: all
-	arriving    *match.Arrival // of rows that come in the order of the first key; else nil
+	given       []*graph.Column // of the keys that were computed for the chunk at hand; nil for the others
+	givenAt     int             // the row of these
+	most        int             // rows to keep; < 0: all
+	arriving    *match.Arrival  // of rows that come in the order of the first key; else nil
 	begun       bool
 	cut         bool // the order begins with the best rows so far, sorted: the last of most is the bar
 	vague       bool // equal heads of the first key may be of different values
@@ -115,6 +117,10 @@ func (s *sortSink) Push(f eval.Frame) error {
 		}
 	}
 	for i, k := range s.keys {
+		if i < len(s.given) && s.given[i] != nil {
+			s.scratch[i] = s.given[i].At(s.givenAt)
+			continue
+		}
 		v, err := k.value(s.r, f)
 		if err != nil {
 			return err

@@ -15,6 +15,7 @@ type pass struct {
 // optional are the passes that only save work, in their order.
 var optional = []pass{
 	{"simplify", simplify},
+	{"inline-calls", inlineCalls},
 	{"drop-projections", dropProjections},
 	{"push-predicates", pushPredicates},
 	{"merge-matches", mergeMatches},
