@@ -3,10 +3,12 @@
 import ctypes
 import fcntl
 import os
+import signal
 import socket
 import stat
 import struct
 import subprocess
+import sys
 import threading
 import time
 import urllib.error
@@ -18,6 +20,9 @@ from pathlib import Path
 from typing import Any
 
 import neo4j
+
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+from server_process import Process, start_server
 
 LOGIN = ("neo4j", "network-test")
 FS_IOC_SHUTDOWN, NO_LOG_FLUSH = 0x8004587D, 2
@@ -74,7 +79,7 @@ class Machine:
         self.home.mkdir(exist_ok=True)
         self.settings: dict[str, object] = {"server.name": self.name, "server.region": f"region{n}"}
         self.names: dict[str, str] = {}  # what resolves differently here
-        self.process: subprocess.Popen[bytes] | None = None
+        self.process: Process | None = None
         sh(f"""ip netns add m{n}; ip link add to{n} type veth peer name eth0 netns m{n}; ip link set to{n} up
             ip address add 10.9.{n}.1/24 dev to{n}; ip address add fd09:{n}::1/64 dev to{n} nodad""")
         lab.cleanup.callback(sh, f"ip link delete to{n}; ip netns delete m{n}")
@@ -94,16 +99,15 @@ class Machine:
     def start(self) -> None:
         settings = {"server.default_advertised_address": self.name} | self.lab.settings | self.settings
         hosts = self.lab.folder / f"hosts{self.n}"
-        command = ["ip", "netns", "exec", f"m{self.n}", "sh", "-ec", f'mount --bind {hosts} /etc/hosts; exec "$@"', "-"]
-        command += [self.binary, "server", f"--data={self.home}/data", *(f"--set={k}={v}" for k, v in settings.items())]
-        with open(self.home / "server.log", "ab") as log:
-            environment = {"PATH": os.environ["PATH"], "NEO4J_AUTH": "/".join(LOGIN)}
-            self.process = subprocess.Popen(command, stdout=log, stderr=log, env=environment)
+        prefix = ["ip", "netns", "exec", f"m{self.n}", "sh", "-ec", f'mount --bind {hosts} /etc/hosts; exec "$@"', "-"]
+        self.process = start_server(
+            self.home / "server.log", f"--data={self.home}/data", settings=settings, binary=self.binary, prefix=prefix,
+            env={"PATH": os.environ["PATH"], "NEO4J_AUTH": "/".join(LOGIN)},
+        )
 
     def kill(self) -> None:
         if self.process:
-            self.process.kill()
-            self.process.wait()
+            self.process.stop(signal.SIGKILL)
 
     def exit_code(self) -> int | None:
         assert self.process
