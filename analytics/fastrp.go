@@ -23,7 +23,7 @@ type FastRPConfig struct {
 // The result does not depend on the number of workers.
 func FastRP(j *Job, g *Graph, cfg FastRPConfig) [][]float32 {
 	n, dim := g.Nodes(), cfg.Dimension
-	previous, current, result := make([]float32, n*dim), make([]float32, n*dim), make([]float32, n*dim)
+	previous, current, result := makeScattered[float32](n*dim), makeScattered[float32](n*dim), makeScattered[float32](n*dim)
 	j.reserve(len(cfg.Features) * (24 + 4*cfg.FeatureDimension))
 	bases := make([][]float32, len(cfg.Features))
 	for f := range bases {
@@ -47,9 +47,11 @@ func FastRP(j *Job, g *Graph, cfg FastRPConfig) [][]float32 {
 	j.Expect(n * len(cfg.IterationWeights))
 	for _, weight := range cfg.IterationWeights {
 		j.each(n, heavyGrain, func(_, lo, hi int) {
+			var factors []float32
 			for u := lo; u < hi; u++ {
 				row := current[u*dim:][:dim]
-				g.sumRows(Node(u), previous, row)
+				factors = g.factors(Node(u), factors)
+				simd.SumRows32(row, previous, g.Neighbours(Node(u)), factors)
 				mean, share := 1/float32(max(g.Degree(Node(u)), 1)), float32(weight)*inverseNorm(row)
 				simd.AddScaled32(out[u], row, share)
 				simd.Scale32(row, row, mean)
@@ -80,16 +82,13 @@ func inverseNorm(row []float32) float32 {
 	return 0
 }
 
-// sumRows sets sum to the weighted sum of the rows of u's neighbours. It asks for the rows of later relationships early,
-// also those of the next nodes, so that their cache misses overlap.
-func (g *Graph) sumRows(u Node, matrix, sum []float32) {
-	const ahead = 16
-	clear(sum)
-	weights, targets := g.weights(u), g.Targets[g.Offsets[u]:]
-	for i, v := range g.Neighbours(u) {
-		if i+ahead < len(targets) {
-			simd.Prefetch(matrix[int(targets[i+ahead])*len(sum):][:len(sum)])
-		}
-		simd.AddScaled32(sum, matrix[int(v)*len(sum):], float32(weights.at(i)))
+// factors returns a slice that starts with the weights of u's relationships. It reuses its last result.
+func (g *Graph) factors(u Node, last []float32) []float32 {
+	for len(last) < g.Degree(u) {
+		last = append(last, 1)
 	}
+	for i, weight := range g.weights(u) {
+		last[i] = float32(weight)
+	}
+	return last
 }

@@ -65,7 +65,10 @@ func KNNBy(j *Job, n int, similarity Measure, cfg KNNConfig) KNNResult {
 		return exactKNN(j, identity(n), identity(n), similarity, cfg)
 	}
 	d := &descent{KNNConfig: cfg, job: j, similarity: similarity}
-	d.guards, d.neighbours = make([]neighbourGuard, n), filled(n*cfg.K, neighbour{math.Inf(-1), None, false})
+	d.guards, d.neighbours = make([]neighbourGuard, n), makeScattered[neighbour](n*cfg.K)
+	for i := range d.neighbours {
+		d.neighbours[i] = neighbour{math.Inf(-1), None, false}
+	}
 	d.start()
 	var out KNNResult
 	j.Expect(cfg.MaxIterations)
@@ -204,30 +207,22 @@ func (d *descent) iterate(round uint64) int64 {
 	var replaced atomic.Int64
 	d.job.each(n, heavyGrain, func(_, lo, hi int) {
 		w := joiner{descent: d, random: newRandom(d.Seed, round<<32|uint64(lo))}
-		var nodes []Node
-		for u := Node(lo); u < Node(hi); u++ {
-			nodes = appendNew(append(nodes[:0], fresh.Neighbours(u)...), w.sample(freshOf.Neighbours(u), samples))
-			if newcomers := len(nodes); newcomers > 0 {
-				nodes = appendNew(appendNew(nodes, old.Neighbours(u)), w.sample(oldOf.Neighbours(u), samples))
+		var nodes, next []Node
+		newcomers := 0
+		for u := Node(lo); u < Node(hi); u++ { // one node behind, so that what a join reads has arrived in the cache
+			next = appendNew(append(next[:0], fresh.Neighbours(u)...), w.sample(freshOf.Neighbours(u), samples))
+			if count := len(next); count > 0 {
+				next = appendNew(appendNew(next, old.Neighbours(u)), w.sample(oldOf.Neighbours(u), samples))
+				w.prefetch(next)
 				w.join(nodes, newcomers)
+				nodes, next, newcomers = next, nodes, count
 			}
 		}
-		// Each random join shifts the whole range by one distance: random for every node, and sequential in memory.
-		for done := 0; done < min(d.RandomJoins, n); done += len(nodes) - 1 {
-			d.job.check()
-			nodes = append(nodes[:0], Node(lo))
-			for range min(min(d.RandomJoins, n)-done, 32) {
-				nodes = append(nodes, Node(w.below(n)))
-			}
-			for range hi - lo {
-				w.join(nodes, 1)
-				for i := range nodes {
-					if nodes[i]++; int(nodes[i]) == n {
-						nodes[i] = 0
-					}
-				}
-			}
+		w.join(nodes, newcomers)
+		for from := lo; from < hi; from += randomGroup {
+			w.joinAtRandom(Node(from), Node(min(from+randomGroup, hi)))
 		}
+		w.flush()
 		replaced.Add(w.updates)
 		d.comparisons.Add(w.compared)
 	})
@@ -242,34 +237,4 @@ func appendNew(nodes, more []Node) []Node {
 		}
 	}
 	return nodes
-}
-
-// A joiner is the state of one worker in an iteration.
-type joiner struct {
-	*descent
-	random
-	similarities, worst []float64
-	updates, compared   int64
-}
-
-// join compares each of the first nodes with all that follow it, and offers each pair to both.
-func (w *joiner) join(nodes []Node, first int) {
-	w.similarity.Prefetch(nodes)
-	w.similarities, w.worst = slices.Grow(w.similarities[:0], len(nodes))[:len(nodes)], w.worst[:0]
-	for _, v := range nodes {
-		w.worst = append(w.worst, w.guards[v].worst.load()) // it only rises, so a copy is enough to refuse most
-	}
-	for i, a := range nodes[:first] {
-		others, worst := nodes[i+1:], w.worst[i+1:]
-		w.similarity.Compare(a, others, w.similarities)
-		w.compared += int64(len(others))
-		for at, s := range w.similarities[:len(others)] {
-			if s >= w.worst[i] && a != others[at] {
-				w.updates += w.offer(a, others[at], s, &w.random)
-			}
-			if s >= worst[at] && a != others[at] {
-				w.updates += w.offer(others[at], a, s, &w.random)
-			}
-		}
-	}
 }

@@ -44,7 +44,7 @@ func newCosineTable[T Float](vectors [][]T) *cosineTable[T] {
 	if len(vectors) > 0 {
 		t.width = len(vectors[0])
 	}
-	t.rows = make([]T, 0, t.width*len(vectors))
+	t.rows = makeScattered[T](t.width * len(vectors))[:0]
 	for u, a := range vectors {
 		t.rows, t.squares[u] = append(t.rows, a...), T(dot(a, a))
 	}
@@ -63,13 +63,18 @@ func CosineMeasure[T Float](vectors [][]T) Measure { return newCosineTable(vecto
 func (t *cosineTable[T]) Prefetch(nodes []Node) {
 	for _, u := range nodes {
 		simd.Prefetch(t.row(u))
+		simd.Prefetch(t.squares[u:][:1])
 	}
 }
 
 func (t *cosineTable[T]) Compare(u Node, others []Node, out []float64) {
 	a, square := t.row(u), float64(t.squares[u])
-	for i, v := range others {
-		out[i] = dot(a, t.row(v))
+	if isSingle(a) {
+		simd.DotRows32(as[float32](a), as[float32](t.rows), others, out)
+	} else {
+		for i, v := range others {
+			out[i] = dot(a, t.row(v))
+		}
 	}
 	for i, v := range others { // apart from the calls, so that the divisions overlap
 		out[i] = scaled(out[i] / math.Sqrt(square*float64(t.squares[v])))

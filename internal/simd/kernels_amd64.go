@@ -19,6 +19,8 @@ var kernelsAVX2 = kernels{
 	dot4:        dot4AVX2,
 	addScaled32: addScaled32AVX2,
 	scale32:     scale32AVX2,
+	sumRows32:   sumRows32AVX2,
+	dotRows32:   dotRows32AVX2,
 }
 
 func dot32AVX2(a, b *float32, bytes int) float32
@@ -37,6 +39,10 @@ func addScaled32AVX2(dst, a *float32, bytes int, factor float32)
 
 func scale32AVX2(dst, a *float32, bytes int, factor float32)
 
+func sumRows32AVX2(sum, matrix *float32, bytes, stride int, rows *uint32, factors *float32, n int)
+
+func dotRows32AVX2(a, matrix *float32, bytes int, rows *uint32, products *float64, n int)
+
 var kernelsAVX512 = kernels{
 	name:        "AVX-512",
 	dot32:       dot32AVX512,
@@ -47,6 +53,8 @@ var kernelsAVX512 = kernels{
 	dot4:        dot4AVX512,
 	addScaled32: addScaled32AVX512,
 	scale32:     scale32AVX512,
+	sumRows32:   sumRows32AVX512,
+	dotRows32:   dotRows32AVX512,
 }
 
 func dot32AVX512(a, b *float32, bytes int) float32
@@ -64,3 +72,7 @@ func dot4AVX512(codes *byte, low, high *int8, bytes int) int32
 func addScaled32AVX512(dst, a *float32, bytes int, factor float32)
 
 func scale32AVX512(dst, a *float32, bytes int, factor float32)
+
+func sumRows32AVX512(sum, matrix *float32, bytes, stride int, rows *uint32, factors *float32, n int)
+
+func dotRows32AVX512(a, matrix *float32, bytes int, rows *uint32, products *float64, n int)

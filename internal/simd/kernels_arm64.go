@@ -19,6 +19,8 @@ var kernelsNEON = kernels{
 	dot4:        dot4NEON,
 	addScaled32: addScaled32NEON,
 	scale32:     scale32NEON,
+	sumRows32:   sumRows32NEON,
+	dotRows32:   dotRows32NEON,
 }
 
 func dot32NEON(a, b *float32, bytes int) float32
@@ -36,3 +38,7 @@ func dot4NEON(codes *byte, low, high *int8, bytes int) int32
 func addScaled32NEON(dst, a *float32, bytes int, factor float32)
 
 func scale32NEON(dst, a *float32, bytes int, factor float32)
+
+func sumRows32NEON(sum, matrix *float32, bytes, stride int, rows *uint32, factors *float32, n int)
+
+func dotRows32NEON(a, matrix *float32, bytes int, rows *uint32, products *float64, n int)

@@ -375,3 +375,111 @@ loop2:
 	B loop2
 done2:
 	RET
+
+TEXT ·sumRows32NEON(SB), NOSPLIT, $0-56
+	MOVD sum+0(FP), R0
+	MOVD matrix+8(FP), R1
+	MOVD bytes+16(FP), R2
+	MOVD stride+24(FP), R3
+	MOVD rows+32(FP), R4
+	MOVD factors+40(FP), R5
+	MOVD n+48(FP), R6
+columns4:
+	CMP $64, R2
+	BLT done4
+	VEOR V0.B16, V0.B16, V0.B16
+	VEOR V1.B16, V1.B16, V1.B16
+	VEOR V2.B16, V2.B16, V2.B16
+	VEOR V3.B16, V3.B16, V3.B16
+	MOVD ZR, R7
+row4:
+	MOVWU (R4)(R7<<2), R8
+	MUL R3, R8
+	ADD R1, R8
+	MOVWU (R5)(R7<<2), R9
+	VDUP R9, V20.S4
+	VLD1.P 64(R8), [V4.B16, V5.B16, V6.B16, V7.B16]
+	WORD $0x4e34cc80 // fmla v0, v4, v20
+	WORD $0x4e34cca1 // fmla v1, v5, v20
+	WORD $0x4e34ccc2 // fmla v2, v6, v20
+	WORD $0x4e34cce3 // fmla v3, v7, v20
+	ADD $1, R7
+	CMP R6, R7
+	BLT row4
+	VST1.P [V0.B16, V1.B16, V2.B16, V3.B16], 64(R0)
+	ADD $64, R1
+	SUB $64, R2
+	B columns4
+done4:
+columns2:
+	CMP $32, R2
+	BLT done2
+	VEOR V0.B16, V0.B16, V0.B16
+	VEOR V1.B16, V1.B16, V1.B16
+	MOVD ZR, R7
+row2:
+	MOVWU (R4)(R7<<2), R8
+	MUL R3, R8
+	ADD R1, R8
+	MOVWU (R5)(R7<<2), R9
+	VDUP R9, V20.S4
+	VLD1.P 32(R8), [V4.B16, V5.B16]
+	WORD $0x4e34cc80 // fmla v0, v4, v20
+	WORD $0x4e34cca1 // fmla v1, v5, v20
+	ADD $1, R7
+	CMP R6, R7
+	BLT row2
+	VST1.P [V0.B16, V1.B16], 32(R0)
+	ADD $32, R1
+	SUB $32, R2
+	B columns2
+done2:
+	RET
+
+TEXT ·dotRows32NEON(SB), NOSPLIT, $0-48
+	MOVD rows+24(FP), R4
+	MOVD products+32(FP), R5
+	MOVD n+40(FP), R6
+row:
+	MOVD a+0(FP), R0
+	MOVD matrix+8(FP), R1
+	MOVD bytes+16(FP), R2
+	MOVWU.P 4(R4), R8
+	MUL R2, R8
+	ADD R8, R1
+	VEOR V0.B16, V0.B16, V0.B16
+	VEOR V1.B16, V1.B16, V1.B16
+	VEOR V2.B16, V2.B16, V2.B16
+	VEOR V3.B16, V3.B16, V3.B16
+loop4:
+	CMP $64, R2
+	BLT done4
+	VLD1.P 64(R0), [V4.B16, V5.B16, V6.B16, V7.B16]
+	VLD1.P 64(R1), [V8.B16, V9.B16, V10.B16, V11.B16]
+	WORD $0x4e28cc80 // fmla v0, v4, v8
+	WORD $0x4e29cca1 // fmla v1, v5, v9
+	WORD $0x4e2accc2 // fmla v2, v6, v10
+	WORD $0x4e2bcce3 // fmla v3, v7, v11
+	SUB $64, R2
+	B loop4
+done4:
+loop2:
+	CMP $32, R2
+	BLT done2
+	VLD1.P 32(R0), [V4.B16, V5.B16]
+	VLD1.P 32(R1), [V8.B16, V9.B16]
+	WORD $0x4e28cc80 // fmla v0, v4, v8
+	WORD $0x4e29cca1 // fmla v1, v5, v9
+	SUB $32, R2
+	B loop2
+done2:
+	WORD $0x4e21d400 // fadd v0, v0, v1
+	WORD $0x4e23d442 // fadd v2, v2, v3
+	WORD $0x4e22d400 // fadd v0, v0, v2
+	WORD $0x6e20d400 // faddp v0, v0, v0
+	WORD $0x6e20d400 // faddp v0, v0, v0
+	FCVTSD F0, F0
+	FMOVD.P F0, 8(R5)
+	SUB $1, R6
+	CBNZ R6, row
+	RET

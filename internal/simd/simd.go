@@ -1,5 +1,7 @@
 package simd
 
+import "slices"
+
 // block is the unit of the kernels in bytes. What remains of a slice is computed in plain Go.
 const block = 32
 
@@ -12,6 +14,8 @@ type kernels struct {
 	dot4             func(codes *byte, low, high *int8, bytes int) int32
 	addScaled32      func(sum, a *float32, bytes int, factor float32)
 	scale32          func(product, a *float32, bytes int, factor float32)
+	sumRows32        func(sum, matrix *float32, bytes, stride int, rows *uint32, factors *float32, n int)
+	dotRows32        func(a, matrix *float32, bytes int, rows *uint32, products *float64, n int)
 }
 
 var best = supported()[0]
@@ -43,6 +47,16 @@ func AddScaled32(sum, a []float32, factor float32) { best.AddScaled32(sum, a, fa
 
 // Scale32 sets product to a times factor. The two may be the same slice.
 func Scale32(product, a []float32, factor float32) { best.Scale32(product, a, factor) }
+
+// SumRows32 sets sum to the sum of some rows of a matrix, each times its factor. A row is as long as sum.
+func SumRows32(sum, matrix []float32, rows []uint32, factors []float32) {
+	best.SumRows32(sum, matrix, rows, factors)
+}
+
+// DotRows32 sets each product to Dot32 of a and one of the given rows of a matrix. A row is as long as a.
+func DotRows32(a, matrix []float32, rows []uint32, products []float64) {
+	best.DotRows32(a, matrix, rows, products)
+}
 
 func (k *kernels) Dot32(a, b []float32) (sum float32) {
 	b = b[:len(a):len(b)]
@@ -147,6 +161,34 @@ func (k *kernels) Scale32(product, a []float32, factor float32) {
 	}
 	for i := n; i < len(a); i++ {
 		product[i] = factor * a[i]
+	}
+}
+
+func (k *kernels) SumRows32(sum, matrix []float32, rows []uint32, factors []float32) {
+	factors = factors[:len(rows):len(factors)]
+	width, n := len(sum), 0
+	if k.sumRows32 != nil && width >= block/4 && len(rows) > 0 {
+		_ = matrix[(int(slices.Max(rows))+1)*width-1]
+		n = width &^ (block/4 - 1)
+		k.sumRows32(&sum[0], &matrix[0], 4*n, 4*width, &rows[0], &factors[0], len(rows))
+	}
+	if n < width {
+		clear(sum[n:])
+		for i, row := range rows {
+			k.AddScaled32(sum[n:], matrix[int(row)*width+n:], factors[i])
+		}
+	}
+}
+
+func (k *kernels) DotRows32(a, matrix []float32, rows []uint32, products []float64) {
+	products = products[:len(rows):len(products)]
+	if k.dotRows32 != nil && len(a) > 0 && len(a)%(block/4) == 0 && len(rows) > 0 {
+		_ = matrix[(int(slices.Max(rows))+1)*len(a)-1]
+		k.dotRows32(&a[0], &matrix[0], 4*len(a), &rows[0], &products[0], len(rows))
+		return
+	}
+	for i, row := range rows {
+		products[i] = float64(k.Dot32(a, matrix[int(row)*len(a):]))
 	}
 }
 

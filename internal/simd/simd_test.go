@@ -87,6 +87,48 @@ func TestScaling(t *testing.T) {
 	})
 }
 
+func TestSumRows(t *testing.T) {
+	rows, factors := []uint32{1, 0, 1}, []float32{0.5, -2, 4} // exact, so that a fused multiplication rounds alike
+	eachLength(t, sizeable[float32], func(t *testing.T, k *kernels, sum, b []float32) {
+		n, matrix, before := len(sum), b[:2*len(sum)], slices.Clone(sum[:len(sum)+16])
+		for count := range len(rows) + 1 {
+			k.SumRows32(sum, matrix, rows[:count], factors)
+			for i := range sum {
+				var want float32
+				for j, row := range rows[:count] {
+					want += factors[j] * matrix[int(row)*n+i]
+				}
+				if sum[i] != want {
+					t.Fatalf("length %d, %d rows: sum %d is %v, not %v", n, count, i, sum[i], want)
+				}
+			}
+		}
+		if !slices.Equal(sum[n:len(before)], before[n:]) {
+			t.Fatalf("length %d: numbers behind the slice changed", n)
+		}
+		copy(sum, before)
+	})
+}
+
+func TestDotRows(t *testing.T) {
+	eachLength(t, sizeable[float32], func(t *testing.T, k *kernels, a, b []float32) {
+		matrix, got := b[:2*len(a)], []float64{7, 7, 7, 7}
+		first, second := float64(k.Dot32(a, matrix)), float64(k.Dot32(a, matrix[len(a):]))
+		if k.DotRows32(a, matrix, []uint32{1, 0, 1}, got); !slices.Equal(got, []float64{second, first, second, 7}) {
+			t.Errorf("length %d: products %v, not %v and %v", len(a), got, first, second)
+		}
+	})
+}
+
+func TestRowOutsideTheMatrixPanics(t *testing.T) {
+	defer func() {
+		if recover() == nil {
+			t.Error("the kernel read past the end of the matrix")
+		}
+	}()
+	SumRows32(make([]float32, 8), make([]float32, 15, 16), []uint32{1, 0}, []float32{1, 1})
+}
+
 func TestIntegers(t *testing.T) {
 	for name, next := range map[string]func(*rand.Rand) int8{
 		"any":     func(rng *rand.Rand) int8 { return int8(rng.Uint32()) },

@@ -69,8 +69,37 @@ func (a avx) leave() {
 }
 
 func (a avx) floatSum(bits int, difference bool) {
-	t := map[int]string{32: "S", 64: "D"}[bits]
 	a.arguments("a", "b")
+	a.sumFloats(bits, difference)
+	a.op("VMOVS%s X0, ret+24(FP)", floatSuffix(bits))
+	a.leave()
+}
+
+func floatSuffix(bits int) string { return map[int]string{32: "S", 64: "D"}[bits] }
+
+// dotRows repeats the code of dot32, and so rounds alike. R9 and R10 point to the next row and product.
+func (a avx) dotRows() {
+	for i, argument := range []string{"rows", "products", "n"} {
+		a.op("MOVQ %s+%d(FP), R%d", argument, 24+8*i, 9+i)
+	}
+	a.line("row:")
+	a.arguments("a", "matrix")
+	a.op("MOVL (R9), AX")
+	a.op("IMULQ CX, AX")
+	a.op("ADDQ AX, DI")
+	a.sumFloats(32, false)
+	a.op("VCVTSS2SD X0, X0, X0")
+	a.op("VMOVSD X0, (R10)")
+	a.op("ADDQ $4, R9")
+	a.op("ADDQ $8, R10")
+	a.op("DECQ R11")
+	a.op("JNE row")
+	a.leave()
+}
+
+// sumFloats leaves the sum of the products, or of the squared differences, in X0.
+func (a avx) sumFloats(bits int, difference bool) {
+	t := floatSuffix(bits)
 	a.sum("VADDP"+t, []string{"SI", "DI"}, func(w width, offset, sum int) {
 		x, other := w.reg(4), fmt.Sprintf("%d(DI)", offset)
 		a.op("VMOVUP%s %d(SI), %s", t, offset, x)
@@ -83,8 +112,6 @@ func (a avx) floatSum(bits int, difference bool) {
 	for range 64 / bits {
 		a.op("VHADDP%s X0, X0, X0", t)
 	}
-	a.op("VMOVS%s X0, ret+24(FP)", t)
-	a.leave()
 }
 
 func (a avx) returnInteger(offset int) {
@@ -153,6 +180,48 @@ func (a avx) scale(add bool) {
 	}
 	a.loop("unrolled", a.widest, 128/a.widest.bytes, []string{"SI", "DI"}, s)
 	a.loop("narrow", ymm, 1, []string{"SI", "DI"}, s)
+	a.leave()
+}
+
+// sumRows takes as many columns at a time as fit into the registers, and goes through all rows for them. R8 is the stride,
+// R9 and R10 point to the rows and the factors, R11 is their number and BX counts them.
+func (a avx) sumRows() {
+	a.arguments("sum", "matrix")
+	for i, argument := range []string{"stride", "rows", "factors", "n"} {
+		a.op("MOVQ %s+%d(FP), R%d", argument, 24+8*i, 8+i)
+	}
+	columns := func(w width, registers int) {
+		bytes := registers * w.bytes
+		a.line("columns%d:", bytes)
+		a.op("CMPQ CX, $%d", bytes)
+		a.op("JLT done%d", bytes)
+		for i := range registers {
+			a.op("VPXOR Y%d, Y%[1]d, Y%[1]d", i)
+		}
+		a.op("XORQ BX, BX")
+		a.line("row%d:", bytes)
+		a.op("MOVL (R9)(BX*4), AX")
+		a.op("IMULQ R8, AX")
+		a.op("ADDQ DI, AX")
+		a.op("VBROADCASTSS (R10)(BX*4), %s", w.reg(14))
+		for i := range registers {
+			a.op("VFMADD231PS %d(AX), %s, %s", i*w.bytes, w.reg(14), w.reg(i))
+		}
+		a.op("INCQ BX")
+		a.op("CMPQ BX, R11")
+		a.op("JLT row%d", bytes)
+		for i := range registers {
+			a.op("VMOVUPS %s, %d(SI)", w.reg(i), i*w.bytes)
+		}
+		a.op("ADDQ $%d, SI", bytes)
+		a.op("ADDQ $%d, DI", bytes)
+		a.op("SUBQ $%d, CX", bytes)
+		a.op("JMP columns%d", bytes)
+		a.line("done%d:", bytes)
+	}
+	columns(a.widest, 256/a.widest.bytes)
+	columns(ymm, 2)
+	columns(ymm, 1)
 	a.leave()
 }
 

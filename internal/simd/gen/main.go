@@ -26,6 +26,8 @@ type instructionSet interface {
 	dot8()
 	dot4()
 	scale(add bool)
+	sumRows()
+	dotRows()
 }
 
 // A kernel is a field of simd.kernels.
@@ -47,6 +49,10 @@ func kernels() []kernel {
 		{"dot4", "(codes *byte, low, high *int8, bytes int) int32", 36, instructionSet.dot4},
 		{"addScaled32", scale, 28, func(s instructionSet) { s.scale(true) }},
 		{"scale32", scale, 28, func(s instructionSet) { s.scale(false) }},
+		{"sumRows32", "(sum, matrix *float32, bytes, stride int, rows *uint32, factors *float32, n int)", 56,
+			instructionSet.sumRows},
+		{"dotRows32", "(a, matrix *float32, bytes int, rows *uint32, products *float64, n int)", 48,
+			instructionSet.dotRows},
 	}
 }
 

@@ -89,6 +89,31 @@ func (n neon) arguments(first, second string) {
 
 func (n neon) floatSum(bits int, difference bool) {
 	n.arguments("a", "b")
+	n.sumFloats(bits, difference)
+	n.op("FMOV%s F0, ret+24(FP)", floatSuffix(bits))
+	n.op("RET")
+}
+
+// dotRows repeats the code of dot32, and so rounds alike. R4 and R5 point to the next row and product.
+func (n neon) dotRows() {
+	for i, argument := range []string{"rows", "products", "n"} {
+		n.op("MOVD %s+%d(FP), R%d", argument, 24+8*i, 4+i)
+	}
+	n.line("row:")
+	n.arguments("a", "matrix")
+	n.op("MOVWU.P 4(R4), R8")
+	n.op("MUL R2, R8")
+	n.op("ADD R8, R1")
+	n.sumFloats(32, false)
+	n.op("FCVTSD F0, F0")
+	n.op("FMOVD.P F0, 8(R5)")
+	n.op("SUB $1, R6")
+	n.op("CBNZ R6, row")
+	n.op("RET")
+}
+
+// sumFloats leaves the sum of the products, or of the squared differences, in F0.
+func (n neon) sumFloats(bits int, difference bool) {
 	n.sum([]string{"R0", "R1"}, func(i int) {
 		a, b := 4+i, 8+i
 		if difference {
@@ -103,8 +128,6 @@ func (n neon) floatSum(bits int, difference bool) {
 	for range 64 / bits {
 		n.word(faddp.of(bits), 0, 0, 0)
 	}
-	n.op("FMOV%s F0, ret+24(FP)", map[int]string{32: "S", 64: "D"}[bits])
-	n.op("RET")
 }
 
 func (n neon) returnInteger(offset int) {
@@ -158,6 +181,43 @@ func (n neon) scale(add bool) {
 		n.loops([]string{"R1", "R0"}, func(i int) { n.word(fmla, 8+i, 4+i, 20) }, store(8))
 	} else {
 		n.loops([]string{"R1"}, func(i int) { n.word(fmul, 4+i, 4+i, 20) }, store(4))
+	}
+	n.op("RET")
+}
+
+// sumRows takes 64 bytes of columns at a time and then 32, and goes through all rows for them. R3 is the stride, R4 and R5
+// point to the rows and the factors, R6 is their number and R7 counts them.
+func (n neon) sumRows() {
+	n.arguments("sum", "matrix")
+	for i, argument := range []string{"stride", "rows", "factors", "n"} {
+		n.op("MOVD %s+%d(FP), R%d", argument, 24+8*i, 3+i)
+	}
+	for _, registers := range []int{4, 2} {
+		n.line("columns%d:", registers)
+		n.op("CMP $%d, R2", 16*registers)
+		n.op("BLT done%d", registers)
+		for i := range registers {
+			n.op("VEOR %s, %[1]s, %[1]s", vector(i))
+		}
+		n.op("MOVD ZR, R7")
+		n.line("row%d:", registers)
+		n.op("MOVWU (R4)(R7<<2), R8")
+		n.op("MUL R3, R8")
+		n.op("ADD R1, R8")
+		n.op("MOVWU (R5)(R7<<2), R9")
+		n.op("VDUP R9, V20.S4")
+		n.transfer("VLD1.P %d(%s), [%s]", "R8", 4, registers)
+		for i := range registers {
+			n.word(fmla, i, 4+i, 20)
+		}
+		n.op("ADD $1, R7")
+		n.op("CMP R6, R7")
+		n.op("BLT row%d", registers)
+		n.transfer("VST1.P [%[3]s], %[1]d(%[2]s)", "R0", 0, registers)
+		n.op("ADD $%d, R1", 16*registers)
+		n.op("SUB $%d, R2", 16*registers)
+		n.op("B columns%d", registers)
+		n.line("done%d:", registers)
 	}
 	n.op("RET")
 }

@@ -1,0 +1,5 @@
+//go:build !linux
+
+package analytics
+
+func adviseHugePages([]byte) {}
