@@ -9,6 +9,7 @@ import (
 	"graticule/graphstore/internal/paged"
 	"graticule/graphstore/internal/vectorindex"
 	"graticule/graphstore/vector"
+	"graticule/internal/nearest"
 )
 
 // A vectorSet is the structure of a vector index. Unlike others it exists, and answers, while it is first filled.
@@ -126,13 +127,12 @@ func onAllCores(_ context.Context, step func(workers int)) error {
 
 // SearchVector gives the k entities of a vector index nearest to a vector, best first.
 func (tx *Tx) SearchVector(ctx context.Context, id graph.IndexID, query []float32, k int) ([]graph.Hit, error) {
-	return tx.SearchVectorWhere(ctx, id, query, k, nil)
+	return tx.SearchVectorWhere(ctx, id, query, k, nearest.Filter{})
 }
 
-// SearchVectorWhere is SearchVector among the entities that a filter passes; nil passes all. The filter may read from
-// the transaction. It is called in no particular order, and its error ends the search.
+// SearchVectorWhere is SearchVector among the entities that a filter keeps. The filter may read from the transaction.
 func (tx *Tx) SearchVectorWhere(
-	ctx context.Context, id graph.IndexID, query []float32, k int, filter func(id uint64) (bool, error),
+	ctx context.Context, id graph.IndexID, query []float32, k int, filter nearest.Filter,
 ) ([]graph.Hit, error) {
 	body, err := tx.searchable(ctx, id)
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 	"graticule/cypher/fn"
 	"graticule/cypher/internal/eval"
 	"graticule/cypher/internal/logical"
+	"graticule/cypher/internal/match"
 	"graticule/graph"
 	"graticule/internal/nearest"
 	"graticule/status"
@@ -38,9 +39,9 @@ func (c *compiler) search(m *logical.Match) vectorSearch {
 	if s.Score != nil {
 		score = c.Bind(s.Score.Value, eval.AnyVar)
 	}
-	var where eval.Expr
+	var where *match.SearchCondition
 	if s.Where != nil {
-		where = c.Boolean(s.Where)
+		where = c.SearchCondition(slot, s.Where)
 	}
 	name := s.Index.Value
 	return func(r *eval.Run, f eval.Frame, emit func() error) error {
@@ -76,11 +77,7 @@ func (c *compiler) search(m *logical.Match) vectorSearch {
 		}
 		var filter nearest.Filter
 		if where != nil {
-			filter = func(id uint64) (bool, error) {
-				f[slot] = ref(id)
-				passes, err := where(r, f)
-				return passes.IsTrue(), err
-			}
+			filter = where.Filter(r, f, indexes[at])
 		}
 		given := f[slot]
 		hits, err := nearest.Search(r.Ctx, r.Graph, indexes[at].ID, vector, int(k), filter)

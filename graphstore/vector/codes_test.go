@@ -39,6 +39,12 @@ func newCollection(s Similarity) *collection {
 	return &collection{Graph: New(Config{Similarity: s}), all: map[uint64][]float32{}}
 }
 
+func oneIn(every uint64) func(ids []uint64) ([]uint64, error) {
+	return func(ids []uint64) ([]uint64, error) {
+		return slices.DeleteFunc(ids, func(id uint64) bool { return id%every != 0 }), nil
+	}
+}
+
 // recall returns the share of the hits among one id in every that score as well as the exact tenth.
 func (c *collection) recall(t *testing.T, every uint64, next func() []float32) float64 {
 	const queries = 20
@@ -54,8 +60,7 @@ func (c *collection) recall(t *testing.T, every uint64, next func() []float32) f
 			}
 		}
 		want = Best(want, 10)
-		accept := func(id uint64) (bool, error) { return id%every == 0, nil }
-		hits, err := c.Find(t.Context(), Query{Vector: q, K: 10, Accept: accept, Exact: c.exact})
+		hits, err := c.Find(t.Context(), Query{Vector: q, K: 10, Keep: oneIn(every), Exact: c.exact})
 		if err != nil || len(hits) != len(want) {
 			t.Fatalf("%d hits of %d: %v", len(hits), len(want), err)
 		}
@@ -174,7 +179,7 @@ func TestWayIsChosenBySelectivity(t *testing.T) {
 		walks     bool
 	}{
 		{20_000, 40, 1, true}, {20_000, 40, 0.5, true}, {20_000, 40, 0.01, false}, {20_000, 5000, 1, false},
-		{1_000_000, 40, 0.01, true}, {1_000_000, 40, 0.001, false}, {1_000_000, 40, 0, false},
+		{1_000_000, 40, 0.1, true}, {1_000_000, 40, 0.01, false}, {1_000_000, 40, 0, false},
 	} {
 		if walkPays(c.nodes, c.ef, c.share) != c.walks {
 			t.Errorf("not so: %+v", c)

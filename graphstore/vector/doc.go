@@ -2,8 +2,8 @@
 // Yashunin, 2018) that forks cheaply.
 //
 // Data flow. PutAll links a batch of vectors to near ones on each of their levels (insert.go). The level comes from a
-// hash of the id, so one sequence of batches makes one graph, with any number of workers. Find either walks the graph or
-// scans what a filter passes (search.go).
+// hash of the id, so one sequence of batches makes one graph, with any number of workers. Find (search.go) either walks
+// the graph (walk.go) or scans what a filter passes (scan.go), whichever costs less (cost.go).
 //
 // A graph holds either its vectors or, if it was trained, only codes of 4 or 8 bits per dimension (quantiser.go). It is
 // then built and walked on the codes, and the caller supplies the exact vectors by which the candidates are ranked.

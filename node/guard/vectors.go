@@ -16,7 +16,7 @@ func (w *writer) SearchVectorWhere(
 
 // SearchVector returns the k nearest entities that are seen, by properties that are seen.
 func (r *reader) SearchVector(ctx context.Context, idx graph.IndexID, query []float32, k int) ([]graph.Hit, error) {
-	return r.SearchVectorWhere(ctx, idx, query, k, nil)
+	return r.SearchVectorWhere(ctx, idx, query, k, nearest.Filter{})
 }
 
 // SearchVectorWhere is SearchVector among the entities that pass a filter. The filter gets no hidden entity, since its
@@ -25,16 +25,47 @@ func (r *reader) SearchVectorWhere(
 	ctx context.Context, idx graph.IndexID, query []float32, k int, filter nearest.Filter,
 ) ([]graph.Hit, error) {
 	x := r.index(idx)
-	decisions := r.indexed(r.decisionsOf(x), idx)
-	return nearest.Search(ctx, r.below, idx, query, k, func(id uint64) (bool, error) {
-		for _, d := range decisions {
-			if seen, err := r.holds(d, x.Relationship, id); !seen {
-				return false, err
+	decisions, condition := r.indexed(r.decisionsOf(x), idx), filter
+	var nodes []graph.NodeID
+	filter.Keep = func(ids []uint64) (_ []uint64, err error) {
+		if x.Relationship {
+			ids, err = r.seenRels(ids, decisions)
+		} else {
+			ids, err = r.seenNodes(ids, decisions, &nodes)
+		}
+		if err != nil {
+			return nil, err
+		}
+		return condition.Apply(ids)
+	}
+	return nearest.Search(ctx, r.below, idx, query, k, filter)
+}
+
+// seenNodes is keepNodes for plain ids.
+func (r *reader) seenNodes(ids []uint64, decisions []*decision, buf *[]graph.NodeID) ([]uint64, error) {
+	nodes := (*buf)[:0]
+	for _, id := range ids {
+		nodes = append(nodes, graph.NodeID(id))
+	}
+	*buf = nodes
+	n, err := r.keepNodes(nodes, decisions...)
+	for i, id := range nodes[:n] {
+		ids[i] = uint64(id)
+	}
+	return ids[:n], err
+}
+
+func (r *reader) seenRels(ids []uint64, decisions []*decision) ([]uint64, error) {
+	for _, d := range decisions {
+		kept := ids[:0]
+		for _, id := range ids {
+			if seen, err := r.holds(d, true, id); err != nil {
+				return nil, err
+			} else if seen {
+				kept = append(kept, id)
 			}
 		}
-		if filter == nil {
-			return true, nil
-		}
-		return filter(id)
-	})
+		ids = kept
+	}
+	return ids, nil
 }

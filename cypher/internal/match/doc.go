@@ -6,7 +6,7 @@
 //
 //	Compiling          pattern.go seeks.go disjunction.go pathpredicates.go demand.go
 //	Planning           query.go statistics.go order.go build.go steps.go state.go
-//	Scans and seeks    access.go indexes.go sources.go ordered.go
+//	Scans and seeks    access.go indexes.go sources.go ordered.go vectorsearch.go
 //	Expansions, joins  expand.go through.go intersect.go dense.go sides.go join.go lookup.go semijoin.go putoff.go
 //	Paths              quantified.go reach.go prune.go covered.go detour.go shortest.go selector.go automaton.go
 //	Counting matches   countstore.go countplan.go countpaths.go countbranches.go countpairs.go countsieve.go

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"graticule/graphstore/vector"
+	"graticule/internal/nearest"
 )
 
 // entities is a Source.
@@ -82,12 +83,12 @@ func (w *world) check(query []float32) {
 				want = append(want, vector.Hit{ID: id, Score: vector.Euclidean.Score(query, v)})
 			}
 		}
-		got, err := w.index.Search(w.t.Context(), w.entities, query, 5, func(id uint64) (bool, error) {
+		got, err := w.index.Search(w.t.Context(), w.entities, query, 5, filterOf(func(id uint64) (bool, error) {
 			if w.entities[id] == nil {
 				w.t.Errorf("the filter is asked about %d, which is gone", id)
 			}
 			return id%every == 0, nil
-		})
+		}))
 		if want = vector.Best(want, 5); err != nil || !slices.Equal(got, want) {
 			w.t.Fatalf("found %v (%v), not %v", got, err, want)
 		}
@@ -159,14 +160,28 @@ func TestErrorsEndWorkAndSearches(t *testing.T) {
 	}
 	cancelled, cancel := context.WithCancelCause(t.Context())
 	cancel(failure)
-	if _, err := w.index.Search(cancelled, w.entities, w.draw(4, 0), 1, nil); !errors.Is(err, failure) {
+	if _, err := w.index.Search(cancelled, w.entities, w.draw(4, 0), 1, nearest.Filter{}); !errors.Is(err, failure) {
 		t.Errorf("a cancelled search ends with %v", err)
 	}
 	for range 2 {
-		_, err := w.index.Search(t.Context(), w.entities, w.draw(4, 0), 1, func(uint64) (bool, error) { return true, failure })
+		_, err := w.index.Search(t.Context(), w.entities, w.draw(4, 0), 1, filterOf(func(uint64) (bool, error) { return true, failure }))
 		if !errors.Is(err, failure) {
 			t.Errorf("a search ends with %v", err)
 		}
 		w.round(func() {})
 	}
+}
+
+func filterOf(passes func(id uint64) (bool, error)) nearest.Filter {
+	return nearest.Filter{Keep: func(ids []uint64) ([]uint64, error) {
+		kept := ids[:0]
+		for _, id := range ids {
+			if ok, err := passes(id); err != nil {
+				return nil, err
+			} else if ok {
+				kept = append(kept, id)
+			}
+		}
+		return kept, nil
+	}}
 }

@@ -2,28 +2,26 @@ package vectorindex
 
 import (
 	"context"
+	"slices"
 
 	"graticule/graphstore/vector"
+	"graticule/internal/nearest"
 )
 
-// Search returns the k vectors nearest to a Valid one among those that accept takes, best first. A nil accept takes all.
-// It is only asked about entities that have a vector.
+// Search returns the k vectors nearest to a Valid one among those that a filter keeps, best first. Its Keep is only asked
+// about entities that have a vector.
 func (x *Index) Search(
-	ctx context.Context, source Source, query []float32, k int, accept func(id uint64) (bool, error),
+	ctx context.Context, source Source, query []float32, k int, filter nearest.Filter,
 ) (hits []vector.Hit, err error) {
 	if k <= 0 || !x.fits(query) {
 		return nil, nil
 	}
-	if accept == nil {
-		accept = func(uint64) (bool, error) { return true, nil }
-	}
 	if g := x.current.graphs[len(query)]; g != nil {
-		hits, err = g.Find(ctx, vector.Query{Vector: query, K: k, Exact: source.Vector, Accept: func(id uint64) (bool, error) {
-			if x.recent.Has(id) {
-				return false, nil
-			}
-			return accept(id)
-		}})
+		q := vector.Query{Vector: query, K: k, Exact: source.Vector, Keep: filter.Keep, Candidates: filter.Candidates}
+		if x.recent.Len() > 0 {
+			q.Keep = func(ids []uint64) ([]uint64, error) { return filter.Apply(slices.DeleteFunc(ids, x.recent.Has)) }
+		}
+		hits, err = g.Find(ctx, q)
 		if err != nil {
 			return nil, err
 		}
@@ -39,7 +37,7 @@ func (x *Index) Search(
 		if !ok || full && score < hits[k-1].Score {
 			continue
 		}
-		if ok, err = accept(id); err != nil {
+		if ok, err = filter.Passes(id); err != nil {
 			return nil, err
 		} else if ok {
 			hits = append(hits, vector.Hit{ID: id, Score: score})
