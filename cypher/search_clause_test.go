@@ -5,7 +5,8 @@ import "testing"
 func TestSearchClause(t *testing.T) {
 	const (
 		nearestTwo = " SEARCH m IN (VECTOR INDEX nodes FOR [1, 0] LIMIT 2) "
-		wrongIndex = "ClientError.Statement.TypeError | 22NCG: Expected the index "
+		wrongIndex = "ClientError.Statement.ArgumentError | 22NCG: Expected the index "
+		wrongKind  = "ClientError.Statement.TypeError | 22N01: Expected the value `m` to be of type "
 		noVector   = "ClientError.Statement.ArgumentError | 22NBG: Invalid vector coordinates. A query vector must have " +
 			"finite coordinates and a finite length, which for cosine similarity is not zero."
 	)
@@ -20,11 +21,12 @@ func TestSearchClause(t *testing.T) {
 		{search("(m)", "nodes", "[1, 0]"), "1; 2"},
 		{search("()-[m]->()", "rels", "[1, 0]"), "4"},
 
-		{search("(m)", "rels", "[1, 0]"), wrongIndex + "`rels` to be a node index but was a relationship index."},
-		{search("()-[m]->()", "nodes", "[1, 0]"), wrongIndex + "`nodes` to be a relationship index but was a node index."},
+		{search("(m)", "rels", "[1, 0]"), wrongKind + "RELATIONSHIP, but was of type NODE."},
+		{search("()-[m]->()", "nodes", "[1, 0]"), wrongKind + "NODE, but was of type RELATIONSHIP."},
 		{search("(m)", "ordered", "[1, 0]"), wrongIndex + "`ordered` to be a vector index but was a range index."},
 		{search("(m)", "nodes", "[0, 0]"), noVector},
 		{search("(m)", "nodes", "[0.0 / 0.0, 1]"), noVector},
+		{search("(m)", "nodes", "[1, null]"), noVector},
 		{search("(m)", "nodes", "[1e30, 1]"), noVector},
 		{"CALL db.index.vector.queryNodes('nodes', 1, [1e30, 1])", noVector},
 

@@ -3,6 +3,7 @@ package exec
 import (
 	"context"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -51,7 +52,7 @@ func (c *compiler) search(m *logical.Match) vectorSearch {
 			e := status.New(status.IndexNotFound, "22N69", "22N69: The index '%s' does not exist.", name)
 			return e.Explained("The index '" + name + "' does not exist.")
 		}
-		if err := checkSearchable(indexes[at], kind); err != nil {
+		if err := checkSearchable(indexes[at], s.Variable.Value, kind); err != nil {
 			return err
 		}
 		v, err := query(r, f)
@@ -121,18 +122,20 @@ func elementKind(m *logical.Match, name string) (kind eval.VarKind, ok bool) {
 }
 
 // checkSearchable refuses an index that is no vector index, or that is on other entities than a variable stands for.
-func checkSearchable(x graph.Index, kind eval.VarKind) error {
-	wrong := func(wanted, is string) error {
-		text := fmt.Sprintf("Expected the index `%s` to be a %s index but was a %s index.", x.Name, wanted, is)
-		return status.New(status.TypeError, "22NCG", "22NCG: %s", text).Explained(text)
+func checkSearchable(x graph.Index, variable string, kind eval.VarKind) error {
+	wrongEntity := func(wanted, is string) error {
+		cause := status.Because("22N01", "Expected the value `%s` to be of type %s, but was of type %s.", variable, wanted, is)
+		return status.New(status.TypeError, "", "%s", cause.Message).With("22G03", cause)
 	}
 	switch {
 	case x.Type != graph.IndexVector:
-		return wrong("vector", strings.ToLower(string(x.Type)))
+		text := fmt.Sprintf("Expected the index `%s` to be a vector index but was a %s index.",
+			x.Name, strings.ToLower(string(x.Type)))
+		return status.New(status.ArgumentError, "22NCG", "22NCG: %s", text).Explained(text)
 	case x.Relationship && kind == eval.NodeVar:
-		return wrong("node", "relationship")
+		return wrongEntity("RELATIONSHIP", "NODE")
 	case !x.Relationship && kind == eval.RelVar:
-		return wrong("relationship", "node")
+		return wrongEntity("NODE", "RELATIONSHIP")
 	}
 	return nil
 }
@@ -166,10 +169,14 @@ func vectorOf(v graph.Value) ([]float32, error) {
 	}
 	out := make([]float32, len(v.AsList()))
 	for i, x := range v.AsList() {
-		if !x.IsNumber() {
+		switch {
+		case x.IsNumber():
+			out[i] = float32(x.Number())
+		case x.IsNull(): // the index refuses it as a coordinate that is not finite
+			out[i] = float32(math.NaN())
+		default:
 			return nil, fn.TypeError("Expected a vector or a list of numbers, got %s", fn.ToText(v))
 		}
-		out[i] = float32(x.Number())
 	}
 	return out, nil
 }
