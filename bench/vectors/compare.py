@@ -95,9 +95,9 @@ def run_graticule(data: Vectors, queries: Vectors) -> float:
 
 
 def hard_recalls(data: Vectors, queries: Vectors) -> list[float]:
-    """Recall under filters and rules, on half of the data: with 30 % equal vectors, and after half were replaced."""
+    """Recall under filters and rules: with 30 % equal vectors, and after half were replaced."""
     rng, recalls = np.random.default_rng(1), []
-    stored, spare = np.array_split(data.copy(), 2)
+    stored = data.copy()
     stored[rng.random(len(stored)) < 0.3] = queries[0]
     with servers.graticule() as server:
 
@@ -105,14 +105,14 @@ def hard_recalls(data: Vectors, queries: Vectors) -> list[float]:
             server.settle()
             print(f"    {name}:")
             for case, recall, milliseconds in server.filtered(queries[:100], queries[:100] @ stored.T):
-                print(f"      {case:12} recall {recall:.3f}, {milliseconds:.1f} ms")
+                print(f"      {case:14} recall {recall:.3f}, {milliseconds:.1f} ms")
                 recalls.append(recall)
 
         server.create_index(data.shape[1])
         server.store(list(range(len(stored))), stored)
         measure("30 % equal")
         ids = rng.permutation(len(stored))[: len(stored) // 2]
-        stored[ids] = spare[: len(ids)]
+        stored[ids] = datasets.normalised(data[ids] + 0.5 * data[rng.permutation(ids)])  # new ones of the same kind
         server.store(ids.tolist(), stored[ids], existing=True)
         measure("half replaced")
     return recalls
@@ -121,13 +121,16 @@ def hard_recalls(data: Vectors, queries: Vectors) -> list[float]:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--count", type=int, default=20_000)
-    parser.add_argument("--data", nargs="+", default=["768", "1536", "real"], help="dimensions to generate, or real")
+    kinds = "dimensions to generate; random and dimensions, such as random64, for vectors without structure; or real"
+    parser.add_argument("--data", nargs="+", default=["768", "1536", "real"], help=kinds)
     parser.add_argument("--skip", nargs="+", default=[], choices=["faiss", "neo4j", "filters"])
     args, recalls = parser.parse_args(), []
     for name in args.data:
         count = args.count + QUERIES
         if name == "real":
             every = datasets.embeddings(count, servers.ROOT / "build/bench-vectors")
+        elif name.startswith("random"):
+            every = datasets.unstructured(count, int(name.removeprefix("random")))
         else:
             every = datasets.generator(int(name))(count)
         data, queries = every[:-QUERIES], every[-QUERIES:]

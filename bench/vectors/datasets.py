@@ -42,6 +42,11 @@ def generator(dimensions: int) -> Callable[[int], Vectors]:
     return draw
 
 
+def unstructured(count: int, dimensions: int) -> Vectors:
+    """Directions at random: the hardest case for a graph, since all are about equally far apart."""
+    return normalised(np.random.default_rng(1).standard_normal((count, dimensions), np.float32))
+
+
 def sentences(count: int) -> list[str]:
     """Distinct lines of prose from the comments and docstrings of Python's standard library."""
     prose = re.compile(r"^[ #\"]*([A-Za-z][a-z]+(?: [A-Za-z'-]+[,.]?){6,})$", re.MULTILINE)

@@ -36,7 +36,7 @@ def main() -> None:
         print(f"build: {server.cpu() - loaded:.0f} CPU seconds", flush=True)
         exact, recalls = np.concatenate(cosines, axis=1), []
         for case, recall, milliseconds in server.filtered(queries, exact):
-            print(f"search, {case:12} recall {recall:.3f}, {milliseconds:.1f} CPU ms", flush=True)
+            print(f"search, {case:14} recall {recall:.3f}, {milliseconds:.1f} CPU ms", flush=True)
             recalls.append(recall)
         size = server.disk_bytes("data/databases/*/store/*") / (4 * args.count * args.dimensions)
         print(f"peak resident: {server.peak_mib()} MiB; store: {size:.2f} times the 32-bit vectors")

@@ -78,8 +78,8 @@ class Server:
         text = "CALL db.index.vector.queryNodes('v', $k, $q) YIELD node RETURN node.i LIMIT 10"
         return [row[0] for row in self.run(text, k=candidates, q=query)]
 
-    def nearest_where(self, query: list[float], one_in: int) -> list[int]:
-        search = "SEARCH d IN (VECTOR INDEX v FOR $q WHERE d.i % $n = 0 LIMIT 10)"
+    def nearest_where(self, query: list[float], one_in: int, condition: str = "d.i % $n = 0") -> list[int]:
+        search = f"SEARCH d IN (VECTOR INDEX v FOR $q WHERE {condition} LIMIT 10)"
         return [row[0] for row in self.run(f"CYPHER 25 MATCH (d:Doc) {search} RETURN d.i", q=query, n=one_in)]
 
     @contextlib.contextmanager
@@ -97,7 +97,13 @@ class Server:
             yield replace(self, session=session)
 
     def filtered(self, queries: Vectors, exact: Vectors) -> Iterator[tuple[str, float, float]]:
-        """The name, recall and CPU milliseconds of searches under each filter, as a condition and as a property rule."""
+        """The name, recall and CPU milliseconds of searches under each filter.
+
+        A filter is put as a condition, as one that a range index can answer, and as a property rule.
+        """
+        self.run("CREATE INDEX IF NOT EXISTS FOR (d:Doc) ON d.every")
+        self.run("CALL db.awaitIndexes(36000)")
+        self.settle()
 
         def measure(search: Callable[[list[float]], list[int]], one_in: int) -> tuple[float, float]:
             before, found = self.cpu(), [search(q) for q in queries.tolist()]
@@ -106,6 +112,8 @@ class Server:
         yield "no filter", *measure(self.nearest, 1)
         for one_in in FILTERS[1:]:
             yield f"WHERE {100 / one_in:g} %", *measure(partial(self.nearest_where, one_in=one_in), one_in)
+            indexed = partial(self.nearest_where, one_in=one_in, condition="d.every >= $n")
+            yield f"indexed {100 / one_in:g} %", *measure(indexed, one_in)
             with self.under_rule(one_in) as restricted:
                 yield f"rule {100 / one_in:g} %", *measure(restricted.nearest, one_in)
 
