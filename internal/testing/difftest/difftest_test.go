@@ -164,7 +164,7 @@ func TestNoRuleAllowsAnInternalFailureOfOurs(t *testing.T) {
 	for code, allowed := range map[string]bool{
 		"Neo.ClientError.Statement.SyntaxError": true, "Neo.DatabaseError.Statement.ExecutionFailed": false, "panic": false,
 	} {
-		if r := explain(&Statement{}, "code", neo, failing(code)); (r != nil) != allowed {
+		if r := explain(&Statement{}, "code", neo, failing(code), false); (r != nil) != allowed {
 			t.Errorf("%s: allowed should be %v", code, allowed)
 		}
 	}

@@ -30,7 +30,7 @@ const (
 type Config struct {
 	// Neo gives a client of a real Neo4j; each goroutine takes one.
 	Neo func() cases.Database
-	// Strict allows no difference. The rules that allow some are about Neo4j, so they do not hold for another oracle.
+	// Strict is for an oracle other than Neo4j. It allows no difference but in errors that depend on the plan.
 	Strict bool
 	// Engine is what is compared with it; safe for concurrent reads.
 	Engine cases.Database
@@ -294,7 +294,7 @@ func (p *player) compare(ctx context.Context, neo cases.Database, s *Statement) 
 		}
 	}
 	var allowed *rule
-	if class != "" && !p.Strict && !strings.HasPrefix(class, statusClass) {
+	if class != "" && !strings.HasPrefix(class, statusClass) {
 		if allowed, err = p.allowed(ctx, neo, s, class, theirs, ours); err != nil {
 			return nil, err
 		}
@@ -342,7 +342,7 @@ func (p *player) compare(ctx context.Context, neo cases.Database, s *Statement) 
 // the text alone must hold for what it says, and for nothing else that differs.
 func (p *player) allowed(ctx context.Context, neo cases.Database, s *Statement, class string, theirs, ours *cases.Answer) (*rule, error) {
 	for range rules { // what one rule leaves, another may be about
-		r := explain(s, class, theirs, ours)
+		r := explain(s, class, theirs, ours, p.Strict)
 		if r == nil {
 			return nil, nil
 		}

@@ -20,8 +20,8 @@ type rule struct {
 // rules are all of them. A rule must say what it allows as narrowly as it can.
 var rules = []rule{
 	{"internal failure", "Neo4j fails by itself (its code says so: Neo.DatabaseError, or its message speaks of slots), for example on count(*) in the WHERE of a MATCH; we give an answer, or an error that names the mistake",
-		func(_ *Statement, _ string, neo, _ *cases.Answer) bool {
-			return failsInternally(neo) || neo.Failure != nil && strings.HasPrefix(neo.Failure.Message, "Expected to find a node at ref slot")
+		func(_ *Statement, _ string, neo, ours *cases.Answer) bool {
+			return !failsInternally(ours) && (failsInternally(neo) || neo.Failure != nil && strings.HasPrefix(neo.Failure.Message, "Expected to find a node at ref slot"))
 		}},
 	{"aggregate in WHERE", "Neo4j finds only when a row comes to it that count(*) in the WHERE of a MATCH cannot be computed; we refuse the statement",
 		func(s *Statement, _ string, neo, ours *cases.Answer) bool {
@@ -309,6 +309,12 @@ var rules = []rule{
 		}},
 }
 
+// ofAnyOracle are the rules about errors that depend on the plan. All others are about Neo4j.
+var ofAnyOracle = []string{
+	"two rows that fail", "shortestPath that no row reaches", "an unsupported unit that no row needs", "LIMIT 0",
+	"a failing expression that no row needs",
+}
+
 // takenOut takes out of a text, or out of the literal of a parameter, what a rule is
 // about, by the name of the rule. A rule that looks at the text alone holds for a
 // read only if both sides agree on what is left. The others look at the answers, or
@@ -493,13 +499,14 @@ func failsInternally(a *cases.Answer) bool {
 	return a.Failure != nil && (strings.HasPrefix(a.Failure.Code, "Neo.DatabaseError.") || a.Failure.Code == "panic")
 }
 
-// explain gives the first rule that allows a difference, nil for none. No rule allows an internal failure of ours.
-func explain(s *Statement, class string, neo, ours *cases.Answer) *rule {
-	if failsInternally(ours) {
+// explain gives the first rule that allows a difference, nil for none. No rule allows an internal failure of ours,
+// but for ExecutionFailed, which is also Neo4j's code for some mistakes of the statement.
+func explain(s *Statement, class string, neo, ours *cases.Answer, strict bool) *rule {
+	if failsInternally(ours) && ours.Failure.Code != status.ExecutionFailed {
 		return nil
 	}
 	for i := range rules {
-		if rules[i].holds(s, class, neo, ours) {
+		if (!strict || slices.Contains(ofAnyOracle, rules[i].name)) && rules[i].holds(s, class, neo, ours) {
 			return &rules[i]
 		}
 	}
