@@ -1,6 +1,7 @@
 package cypher_test
 
 import (
+	"fmt"
 	"runtime"
 	"testing"
 	"time"
@@ -8,6 +9,7 @@ import (
 
 	"graticule/cypher/cyphertest"
 	"graticule/cypher/exec"
+	"graticule/graph"
 	"graticule/graphstore"
 )
 
@@ -56,4 +58,39 @@ func TestCachedPlansKeepNoTransaction(t *testing.T) {
 		t.Errorf("the transaction is kept: %s", query)
 	}
 	runtime.KeepAlive(d)
+}
+
+// Runs of one plan share operators, which must bring nothing along from another graph or from other parameters.
+func TestReusedOperatorsForgetTheirRun(t *testing.T) {
+	const query = "MATCH (a:A {id: $id})-[:R]->(b:A) RETURN b.id"
+	one, other := newDatabase(t), newDatabase(t)
+	other.Engine = one.Engine
+	mustRun(t, other, "CREATE (:Z {z: 1})-[:Q]->(:Z)") // so that names have other tokens
+	ask := func(d *database, id int64, want string) {
+		t.Helper()
+		params := graph.NewMap(1)
+		params.Put("id", graph.Int(id))
+		for range 3 {
+			r, err := d.Run(t.Context(), query, params)
+			if err != nil {
+				t.Fatal(err)
+			}
+			got := ""
+			for _, row := range r.Rows {
+				got += fmt.Sprint(row[0].AsInt())
+			}
+			if got != want {
+				t.Errorf("id %d gives %q, want %q", id, got, want)
+			}
+		}
+	}
+	for _, d := range []*database{one, other} {
+		mustRun(t, d, "CREATE CONSTRAINT FOR (n:A) REQUIRE n.id IS UNIQUE")
+		mustRun(t, d, "UNWIND range(1, 50) AS i CREATE (:A {id: i})-[:R]->(:A {id: i + 100})")
+	}
+	ask(one, 1, "101")
+	ask(other, 2, "102")
+	ask(one, 3, "103")
+	mustRun(t, one, "MATCH (b {id: 103}) REMOVE b:A") // which every node has had
+	ask(one, 3, "")
 }

@@ -25,6 +25,7 @@ type chain struct {
 	conditional bool        // it is WHEN … THEN, which keeps rows that it returns nothing of
 	limits      []eval.Expr // LIMITs that nothing before writes for: one of 0 spares all work
 	stateful    bool        // a stage of it keeps rows, or anything else, until all have come
+	reusable    bool        // it is a whole statement whose operators may serve many runs
 }
 
 // standing is a chain without state that was built once for all its runs.
@@ -39,6 +40,9 @@ func (s *standing) Done() error             { return s.to.Done() }
 // begin gives the sinks of the chain for one more run: those of the run before it
 // where they keep nothing, which subqueries of many rows would build for each.
 func (ch *chain) begin(r *eval.Run, last eval.Sink, enough *eval.Enough) eval.Sink {
+	if ch.reusable && r.Profile == nil && !r.Writes {
+		return executionOf(r).relink(ch, last, enough)
+	}
 	if ch.stateful || r.Profile != nil {
 		return ch.build(r, last, enough)
 	}
@@ -99,6 +103,7 @@ type operator struct {
 	proj    *project.Projection
 	sub     *queryPlan // of a subquery
 	remote  *remote    // of a fragment
+	rowWise bool       // it filters or projects, and keeps nothing
 	renews  bool       // what follows sees another graph; build is not used
 	tail    bool       // with renews: what follows can be retried
 }
@@ -116,11 +121,11 @@ func (c *compiler) project(ch *chain, p *project.Projection, op *logical.Project
 	if p.Limit != nil && lazy {
 		ch.limits = append(ch.limits, p.Limit)
 	}
-	stateful := ch.stateful || p.Groups || p.Distinct || len(p.Order) > 0 || p.Skip != nil || p.Limit != nil
+	stateful := ch.stateful || !op.RowWise() || p.Groups
 	st := c.add(ch, "", op, func(r *eval.Run, next eval.Sink, enough *eval.Enough) eval.Sink {
 		return p.Stages(r, next, enough, lazy)
 	})
-	if st.proj, ch.stateful = p, stateful; op.Returns {
+	if st.proj, st.rowWise, ch.stateful = p, op.RowWise() && !p.Groups, stateful; op.Returns {
 		ch.columns, ch.slots, ch.returns = p.Names[:p.Visible], p.Slots[:p.Visible], true
 	}
 }
@@ -246,10 +251,10 @@ func (c *compiler) filter(ch *chain, op *logical.Filter) {
 	add := func(condition logical.Condition, text string) {
 		test, stateful := c.ConjunctTest(condition), ch.stateful
 		many := c.Vector(condition.Expr, test)
-		c.add(ch, "Filter", op, func(r *eval.Run, next eval.Sink, _ *eval.Enough) eval.Sink {
+		st := c.add(ch, "Filter", op, func(r *eval.Run, next eval.Sink, _ *eval.Enough) eval.Sink {
 			return &project.FilterSink{R: r, Test: test, Vector: many, Next: next}
-		}).details = text
-		ch.stateful = stateful
+		})
+		st.details, st.rowWise, ch.stateful = text, true, stateful
 	}
 	var texts []string
 	for _, condition := range op.Where {
@@ -331,6 +336,9 @@ func (c *compiler) match(ch *chain, m *logical.Match, repeated bool) *match.Patt
 		s := &matchSink{r: r, p: p, next: next, enough: enough, optional: optional, fresh: fresh, search: search}
 		if s.standing = repeated && (!r.Writes || constant); s.standing {
 			put(&kept.matches, p, s)
+		}
+		if l := executionOf(r).linked; l != nil && ch.reusable && r.Profile == nil && !r.Writes {
+			l.matches = append(l.matches, s)
 		}
 		if len(p.Lists) == 0 {
 			s.link()

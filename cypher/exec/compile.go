@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"graticule/cypher/ast"
 	"graticule/cypher/fn"
@@ -37,8 +38,9 @@ type Plan struct {
 	Uses      []string // graphs that USE names
 	Explained bool     // it begins with EXPLAIN
 
-	userFunctions []string  // that it calls
-	independent   []*remote // fragments that start with it
+	userFunctions []string   // that it calls
+	independent   []*remote  // fragments that start with it
+	idle          *sync.Pool // of executions with linked operators; nil if it keeps none
 }
 
 // Library is what queries may call.
@@ -87,6 +89,9 @@ func CompileOuter(s *ast.Statement, cut *fragment.Statement, lib Library) (p *Pl
 	q := c.query(plan.Root, false)
 	p = &Plan{version: s.Version, Batches: c.batches || c.alone, Alone: c.alone, serial: c.Serial || c.Writes || c.alone, query: q, width: c.Width + 1, Columns: q.columns, Reads: c.reads, Writes: c.Writes, Manages: c.manages, prepare: c.prepare}
 	p.independent = c.independent()
+	if cut == nil && q.keepsNothing() {
+		p.idle, q.chains[0].reusable = &sync.Pool{New: func() any { return new(execution) }}, true
+	}
 	for _, call := range c.Calls {
 		p.Calls = append(p.Calls, Call{call.Name, call.Args})
 	}
@@ -101,11 +106,12 @@ func CompileOuter(s *ast.Statement, cut *fragment.Statement, lib Library) (p *Pl
 // Result streams the rows of one run. It belongs to one goroutine; Close must
 // be called.
 type Result struct {
-	run   *eval.Run
+	run   *eval.Run // nil once it is closed, if the plan has taken it back
 	plan  *Plan
 	from  *coroutine // from the first Fetch to the end of the run
 	ended bool
 	shut  bool
+	whole bool        // it has ended without an error
 	rows  *resultRows // fetched from the run, not handed out yet
 	Rows  int64       // rows handed out so far
 }
@@ -129,7 +135,12 @@ func (p *Plan) Start(ctx context.Context, env Environment) (*Result, error) {
 	if err := p.checkFunctions(env.Host); err != nil {
 		return nil, err
 	}
-	r := newRun(ctx, &env)
+	var r *eval.Run
+	if p.idle != nil {
+		r = p.idle.Get().(*execution).begin(ctx, &env)
+	} else {
+		r = newRun(ctx, &env)
+	}
 	r.Width, r.Writes, executionOf(r).serial = p.width, p.Writes, p.serial
 	r.Context.Version, executionOf(r).prepare = p.version, p.prepare
 	var missing []string
@@ -237,7 +248,7 @@ func (res *Result) Fetch(limit int64, emit func(row []graph.Value) error) (more 
 			return false, err
 		}
 	}
-	if res.rows.last && res.rows.at == res.rows.n { // known without work: the client need not ask once more
+	if !res.ended && res.rows.last && res.rows.at == res.rows.n { // known without work: the client need not ask once more
 		return res.next()
 	}
 	return !res.ended, nil
@@ -250,7 +261,7 @@ func (res *Result) next() (more bool, err error) {
 	}
 	rows, err, ok := res.from.next()
 	if !ok {
-		res.ended, res.from = true, nil
+		res.ended, res.whole, res.from = true, err == nil, nil
 		return false, status.InVersion(res.plan.version, err)
 	}
 	res.rows = rows
@@ -258,7 +269,12 @@ func (res *Result) next() (more bool, err error) {
 }
 
 // Counters gives what the run changed so far.
-func (res *Result) Counters() *Counters { return &executionOf(res.run).counters }
+func (res *Result) Counters() *Counters {
+	if res.run == nil {
+		return &Counters{}
+	}
+	return &executionOf(res.run).counters
+}
 
 // Close ends the run, finished or not.
 func (res *Result) Close() {
@@ -266,7 +282,11 @@ func (res *Result) Close() {
 		return
 	}
 	res.shut = true
-	defer res.run.GiveBack()
+	defer func() {
+		if res.run.GiveBack(); res.whole && res.run.Profile == nil && res.plan.recycle(executionOf(res.run)) {
+			res.run = nil
+		}
+	}()
 	if res.from != nil {
 		res.from.close()
 		res.from = nil

@@ -60,4 +60,9 @@ func (d *csvDoubts) row(fields, columns int) {
 }
 
 // Warnings gives the notifications about the data read so far.
-func (res *Result) Warnings() []status.Notification { return executionOf(res.run).warnings }
+func (res *Result) Warnings() []status.Notification {
+	if res.run == nil {
+		return nil
+	}
+	return executionOf(res.run).warnings
+}

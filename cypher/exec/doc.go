@@ -12,7 +12,7 @@
 // # Files
 //
 //	Interface        compile.go environment.go graph.go constant.go calls.go functionaccess.go profile.go memory.go
-//	Query structure  compose.go clause.go sinks.go subquery.go transactions.go tail.go unwind.go search.go
+//	Query structure  compose.go clause.go sinks.go reuse.go subquery.go transactions.go tail.go unwind.go search.go
 //	Updates          create.go write.go append.go delete.go mergecheck.go refusal.go
 //	Concurrency      parallel.go coroutine.go
 //	Procedures       procedure.go declare.go nested.go within.go

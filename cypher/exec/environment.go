@@ -107,15 +107,18 @@ func (c *Counters) Map() *graph.Map {
 	return m
 }
 
-func newRun(ctx context.Context, env *Environment) *eval.Run {
-	e := &execution{env: env, account: env.Account}
-	if e.account == nil {
+func newRun(ctx context.Context, env *Environment) *eval.Run { return new(execution).begin(ctx, env) }
+
+// begin prepares an execution that is new or recycled.
+func (e *execution) begin(ctx context.Context, env *Environment) *eval.Run {
+	if e.env, e.account = env, env.Account; e.account == nil {
 		e.account = &Account{}
 	}
 	r := &e.run
 	*r = eval.Run{
 		Ctx: ctx, Done: ctx.Done(), Graph: env.Graph, Params: env.Params, Weight: 1, Owner: e, Patterns: &e.patterns,
 		Memory: e.account, LimitBytes: e.account.Limit, Share: e.account.share(), Disk: env.Disk, Scheduler: env.Scheduler,
+		Number: r.Number,
 	}
 	if r.Params == nil {
 		r.Params = &graph.Map{}
@@ -151,6 +154,7 @@ type execution struct {
 	waiting    *renewed                // keeps rows until they are committed
 	ahead      map[*remote]*invocation // what the next run of a fragment takes
 	kept       kept
+	linked     *linked // nil unless its plan may keep it
 	appended   map[*appender]*appendedLists
 	serial     bool // no part of it may run on several cores
 	account    *Account

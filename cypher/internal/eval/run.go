@@ -57,7 +57,8 @@ type Run struct {
 	props      []graph.Property
 	ticks      int
 	checks     int
-	Width      int // slots of a frame
+	Width      int    // slots of a frame
+	Number     uint64 // counts the executions that have had this Run; steps that outlive one look their names up again
 
 	// What the packages above keep for the run: a *match.State, and the execution of package exec.
 	Patterns, Owner any

@@ -86,7 +86,7 @@ func (pl *planner) union(limit float64) []Op {
 func (p *Pattern) clone() (*Pattern, map[*Node]*Node) {
 	out := &Pattern{
 		Paths: p.Paths, Measured: p.Measured, lengths: p.lengths, Repeatable: p.Repeatable, dynamic: p.dynamic,
-		Stable: p.Stable, constant: p.constant, Needed: p.Needed, Distinct: p.Distinct, Once: p.Once, Counting: p.Counting, preds: p.preds,
+		Stable: p.Stable, Needed: p.Needed, Distinct: p.Distinct, Once: p.Once, Counting: p.Counting, preds: p.preds,
 	}
 	copies := map[*Node]*Node{}
 	for _, n := range p.Nodes {

@@ -2,7 +2,7 @@
 //
 // A Pattern is compiled once with its statement. When a run first needs it, it is described to package plan, and the
 // cheapest order becomes a list of steps. These are kept until the sizes of the graph, its schema or the parameters
-// change (order.go), and are linked anew for each run.
+// change (order.go), and are linked for a run. Linked seeks and expansions may serve later runs too (Reusable).
 //
 //	Compiling          pattern.go seeks.go disjunction.go pathpredicates.go demand.go
 //	Planning           query.go statistics.go order.go build.go steps.go state.go

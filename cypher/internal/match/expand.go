@@ -9,11 +9,15 @@ import (
 
 // typeSet resolves the type names of x for a run.
 func (x *Rel) typeSet(r *eval.Run) func() ([]graph.TypeID, bool) {
-	types, ok := r.TypeIDs(x.Types)
-	if ok && len(types) == len(x.Types) {
-		return func() ([]graph.TypeID, bool) { return types, true }
+	var types []graph.TypeID
+	var run uint64
+	return func() (_ []graph.TypeID, ok bool) {
+		if ok = true; run != r.Number || len(types) < len(x.Types) { // a name may come into use during the run
+			types, ok = r.TypeIDs(x.Types)
+			run = r.Number
+		}
+		return types, ok
 	}
-	return func() ([]graph.TypeID, bool) { return r.TypeIDs(x.Types) } // a name may come into use during the run
 }
 
 func (x *Rel) accepts(r *eval.Run, f eval.Frame, v graph.Value) (bool, error) {

@@ -24,11 +24,11 @@ const (
 
 // lookup is a scan for entities with an equality whose value differs between rows.
 type lookup struct {
-	seek             seek
-	slot             int
-	stable, constant bool                    // as of the pattern
-	size             func(r *eval.Run) int64 // of the scan, about
-	scan             stepBuilder             // of all candidates, whatever the row
+	seek   seek
+	slot   int
+	stable bool                    // as of the pattern
+	size   func(r *eval.Run) int64 // of the scan, about
+	scan   stepBuilder             // of all candidates, whatever the row
 }
 
 // lookupTable is the state of a lookup in a run.
@@ -49,25 +49,15 @@ var errNoTable = errors.New("no table of the entities is made")
 func (b *builder) lookupOf(seeks []seek, slot int) *lookup {
 	for _, s := range seeks {
 		if s.hashes() && b.ready(b.have, s.deps) {
-			return &lookup{seek: s, slot: slot, stable: b.p.Stable, constant: b.p.constant}
+			return &lookup{seek: s, slot: slot, stable: b.p.Stable}
 		}
 	}
 	return nil
 }
 
-// table returns the state for a new step. Where the graph allows, all steps of a run share it, for a subquery builds
-// its steps anew for each row.
+// table returns the state for a new step.
 func (l *lookup) table(r *eval.Run) *lookupTable {
-	if r.Writes && !l.constant {
-		return &lookupTable{lookup: l, r: r, holding: holding{holder: r.Holder}, never: !l.stable}
-	}
-	if StateOf(r).lookups[l] == nil {
-		if StateOf(r).lookups == nil {
-			StateOf(r).lookups = map[*lookup]*lookupTable{}
-		}
-		StateOf(r).lookups[l] = &lookupTable{lookup: l, r: r}
-	}
-	return StateOf(r).lookups[l]
+	return &lookupTable{lookup: l, r: r, holding: holding{holder: r.Holder}, never: r.Writes && !l.stable}
 }
 
 // find returns the entities that may fit a row, which the caller must not change; ok=false if it has to scan.

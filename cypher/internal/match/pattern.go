@@ -52,9 +52,8 @@ type Pattern struct {
 
 	Wish    *OrderWish
 	Ordered bool // what follows may rest on the order of its rows: a run keeps its plan
-	// In a statement that writes, stable tells that what it reads does not change while its steps exist, and constant
-	// that it does not change at all.
-	Stable, constant bool
+	// In a statement that writes, Stable tells that what it reads does not change while its steps exist.
+	Stable bool
 	// Awaited tells that no write begins before the pattern has given its last row.
 	Awaited bool
 	// whole tells that the consumer takes all rows, so that the pattern may be
@@ -186,7 +185,7 @@ func (c *Compiler) Pattern(parts []logical.Part, where []logical.Condition) *Pat
 }
 
 func (c *Compiler) patternIn(parts []logical.Part, where []logical.Condition, known map[string]bool) *Pattern {
-	p := &Pattern{id: c.patterns, Repeatable: c.Repeatable, Stable: c.Constant, constant: c.Constant}
+	p := &Pattern{id: c.patterns, Repeatable: c.Repeatable, Stable: c.Constant}
 	c.patterns++
 	var inline []ast.Expr
 	for _, part := range parts {

@@ -170,11 +170,7 @@ func (n *Node) sift() eval.Sieve {
 	return func(r *eval.Run) eval.Take {
 		var marks []bool
 		var column graph.Column
-		everywhere := false
-		if l := n.plainLabel(); l != "" {
-			id, known := r.Graph.Label(l)
-			everywhere = known && r.EveryNodeHas(id)
-		}
+		label := &labelInRun{name: n.plainLabel()}
 		return func(c *eval.Chunk) error {
 			l := c.Lane(n.Slot)
 			if l == nil || l.Nodes == nil { // the same node in all rows
@@ -185,18 +181,16 @@ func (n *Node) sift() eval.Sieve {
 				}
 				return err
 			}
-			if n.test != nil && !everywhere {
+			if label.name != "" {
+				label.resolve(r)
+			}
+			if n.test != nil && !label.everywhere {
 				marks = append(marks[:0], make([]bool, c.N)...)
-				if name := n.plainLabel(); name != "" {
-					label, known := r.Graph.Label(name)
-					if !known {
-						c.N = 0
-						return nil
-					}
-					if err := r.Graph.HasLabel(l.Nodes, label, marks); err != nil {
+				if label.known {
+					if err := r.Graph.HasLabel(l.Nodes, label.id, marks); err != nil {
 						return err
 					}
-				} else {
+				} else if label.name == "" {
 					for i := range c.N {
 						f := c.Row(i)
 						ok, err := n.test(r, f, f[n.Slot])
@@ -239,8 +233,11 @@ func (n *Node) lookup(r *eval.Run, keys []string, values []eval.Expr) func(f eva
 	ks := make([]graph.KeyID, len(keys))
 	vs := make([]graph.Value, len(keys))
 	var labels []graph.LabelID
-	haveLabels, haveKeys := false, false
+	haveLabels, haveKeys, run := false, false, r.Number
 	return func(f eval.Frame, ids []graph.NodeID) ([]graph.NodeID, bool, error) {
+		if run != r.Number {
+			haveLabels, haveKeys, run = false, false, r.Number
+		}
 		if !haveLabels {
 			if labels, haveLabels = r.LabelIDs(n.Must); !haveLabels {
 				return ids, false, nil

@@ -4,7 +4,6 @@ import "graticule/cypher/internal/eval"
 
 // State is what the patterns of a statement keep for one run.
 type State struct {
-	lookups   map[*lookup]*lookupTable
 	compared  map[*inputJoin]*int
 	instances []*instance
 	plans     map[*Pattern]*planned // of patterns whose rows are to come in order
@@ -70,5 +69,5 @@ func ProfileOf(r *eval.Run, key any) (out eval.OpProfile) {
 
 // ForgetPlans drops the steps and tables that were made for a graph that was replaced.
 func ForgetPlans(r *eval.Run) {
-	StateOf(r).instances, StateOf(r).plans, StateOf(r).lookups, StateOf(r).arrivals, StateOf(r).limits = nil, nil, nil, nil, nil
+	StateOf(r).instances, StateOf(r).plans, StateOf(r).arrivals, StateOf(r).limits = nil, nil, nil, nil
 }

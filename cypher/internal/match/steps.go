@@ -100,6 +100,16 @@ func Solver(r *eval.Run, ops []Op, emit eval.Push, many eval.Take) eval.Push {
 	return settling(r, func() eval.Push { return linkSteps(r, ops, emit, many) })
 }
 
+// reusable are the steps that keep nothing of a graph or of parameters from one run to the next.
+var reusable = []string{
+	"Argument", "NodeUniqueIndexSeek", "NodeIndexSeek", "NodeByIdSeek", "NodeByElementIdSeek", "Filter", "Expand(All)", "Expand(Into)",
+}
+
+// Reusable tells whether linked steps may serve a later run that has the same plan.
+func Reusable(ops []Op) bool {
+	return !slices.ContainsFunc(ops, func(o Op) bool { return o.reversal != nil || !slices.Contains(reusable, o.Name) })
+}
+
 // linkSteps links steps in front of emit.
 func linkSteps(r *eval.Run, ops []Op, emit eval.Push, many eval.Take) eval.Push {
 	var behind []eval.Push // what follows each step, where a reversal needs that
@@ -208,20 +218,31 @@ func (n *Node) plainLabel() string {
 	return ""
 }
 
-func (n *Node) checkLabel(r *eval.Run, name string, next eval.Push) eval.Push {
-	slot := n.Slot
-	label, known := r.Graph.Label(name)
-	if known && r.EveryNodeHas(label) {
-		return next
+// labelInRun is what a run knows of a label.
+type labelInRun struct {
+	name              string
+	id                graph.LabelID
+	known, everywhere bool
+	run               uint64
+}
+
+func (l *labelInRun) resolve(r *eval.Run) {
+	if !l.known || l.run != r.Number {
+		l.id, l.known = r.Graph.Label(l.name)
+		l.everywhere, l.run = l.known && r.EveryNodeHas(l.id), r.Number
 	}
+}
+
+func (n *Node) checkLabel(r *eval.Run, name string, next eval.Push) eval.Push {
+	slot, l := n.Slot, &labelInRun{name: name}
 	return func(f eval.Frame) error {
-		if !known {
-			if label, known = r.Graph.Label(name); !known {
-				return nil
-			}
+		if l.resolve(r); l.everywhere {
+			return next(f)
+		} else if !l.known {
+			return nil
 		}
 		r.NodeArg[0] = f[slot].NodeID()
-		if err := r.Graph.HasLabel(r.NodeArg[:], label, r.BoolArg[:]); err != nil || !r.BoolArg[0] {
+		if err := r.Graph.HasLabel(r.NodeArg[:], l.id, r.BoolArg[:]); err != nil || !r.BoolArg[0] {
 			return err
 		}
 		return next(f)
