@@ -123,7 +123,7 @@ var rules = []rule{
 		func(s *Statement, class string, _, _ *cases.Answer) bool {
 			return class == "rows" && strings.Contains(s.Text, "OPTIONAL MATCH") && walkInSubquery.MatchString(s.Text)
 		}},
-	{"COUNT in OPTIONAL MATCH", "an OPTIONAL MATCH … WHERE n.b OR 2 < COUNT { … }, or -1 < COUNT { … } of names bound before, finds nothing in Neo4j 5.26, and finds its rows without OPTIONAL",
+	{"COUNT in OPTIONAL MATCH", "an OPTIONAL MATCH … WHERE n.b OR 2 < COUNT { … }, or -1 < COUNT { … } of names bound before, or EXISTS { MATCH … RETURN COUNT { … } }, finds nothing in Neo4j 5.26, and finds its rows without OPTIONAL",
 		func(s *Statement, class string, _, _ *cases.Answer) bool {
 			return class == "rows" && countInOptional.MatchString(s.Text)
 		}},
@@ -435,7 +435,7 @@ func atRunTime(code string) bool {
 
 var (
 	quantifiedPath  = regexp.MustCompile(`\)\(\(.*\)\)(\{[0-9,]+\}|[+*])`)
-	countInOptional = regexp.MustCompile(`OPTIONAL MATCH .* WHERE .*([<>]=? COUNT \{|COUNT \{.*\} [<>]|\bOR\b[^{]*COUNT \{)`)
+	countInOptional = regexp.MustCompile(`OPTIONAL MATCH .* WHERE .*([<>]=? COUNT \{|COUNT \{.*\} [<>]|\bOR\b[^{]*COUNT \{|EXISTS \{.*RETURN COUNT \{)`)
 	itemsOfCollect  = regexp.MustCompile(`(COLLECT \{.*\}\)?)\[[^\]]*\]`)
 	sortedOptional  = regexp.MustCompile(`^(.*OPTIONAL MATCH .*) ORDER BY .*$`)
 )

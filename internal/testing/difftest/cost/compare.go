@@ -32,6 +32,7 @@ type Config struct {
 type Totals struct {
 	Statements int
 	Slow       int // over 50 ms on the engine
+	Slower     int // of those, over Neo4j's CPU time
 	Costly     int // of those, over twice Neo4j's CPU time
 	Undecided  int // of those, stopped on both sides
 	Compared   int // answers
@@ -146,6 +147,10 @@ func (c *comparison) play(ctx context.Context, number int) error {
 	verdict := ""
 	if used > slow {
 		c.totals.Slow++
+		if theirs != nil && (ours == nil || used > least) {
+			c.totals.Slower++
+			verdict = "slower"
+		}
 		switch {
 		case theirs != nil && (ours == nil || used > ratioMax*least):
 			c.totals.Costly++

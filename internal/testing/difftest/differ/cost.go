@@ -25,8 +25,8 @@ func compareCost(ctx context.Context, c cost.Config) (bool, error) {
 	engine := &cases.Engine{}
 	c.Engine, c.Neo, c.Log = engine, &overbolt.Database{Writer: oracle, Reader: oracle}, os.Stdout
 	t, err := cost.Compare(ctx, c)
-	fmt.Printf("seed %d: %d statements, %d over 50 ms, of which %d took over twice Neo4j's CPU and %d were stopped on both sides\n",
-		c.Seed, t.Statements, t.Slow, t.Costly, t.Undecided)
+	fmt.Printf("seed %d: %d statements, %d over 50 ms, of which %d took more CPU than on Neo4j, %d over twice as much, "+
+		"and %d were stopped on both sides\n", c.Seed, t.Statements, t.Slow, t.Slower, t.Costly, t.Undecided)
 	fmt.Printf("answers: %d compared, %d differ\n", t.Compared, t.Differ)
 	return t.Costly+t.Differ == 0, errors.Join(err, engine.Close(), oracle.Close(ctx))
 }
