@@ -68,7 +68,7 @@ func (tx *Tx) NodeColumn(ids []graph.NodeID, key graph.KeyID, out *graph.Column)
 		}
 	}
 	out.Bits = slices.Grow(out.Bits, len(ids))
-	for gathers := true; len(ids) > 0; {
+	for gathers, unfetched := true, len(ids); len(ids) > 0; { // unfetched counts the last ids, whose rows are not prefetched
 		if gathers && out.Len() > 0 && scattered(ids) {
 			n := tx.gather(ids, key, out)
 			ids, gathers = ids[n:], n > 0
@@ -82,6 +82,10 @@ func (tx *Tx) NodeColumn(ids []graph.NodeID, key graph.KeyID, out *graph.Column)
 			if c = column(span.Memo(uint32(key))); c == "" {
 				c = tx.columnIfWorthwhile(span, key, ids)
 			}
+		}
+		if c == "" && len(ids) <= unfetched && scattered(ids) {
+			paged.Prefetch(&tx.state.nodes.Table, ids)
+			unfetched = len(ids) - paged.PrefetchMax
 		}
 		for len(ids) > 0 && ids[0]/paged.SpanSize == number {
 			if c == "" || span.Changed(uint64(ids[0])) {

@@ -117,7 +117,7 @@ func (b *builder) byNarrowLeg(x *intersection) func(r *eval.Run, next eval.Take)
 			narrow = step(r, narrow)
 		}
 		var nodes []graph.NodeID
-		var degrees []int64
+		var probe graph.Adjacency
 		return func(c *eval.Chunk) error {
 			types, ok := typeSet()
 			if ok {
@@ -126,15 +126,11 @@ func (b *builder) byNarrowLeg(x *intersection) func(r *eval.Run, next eval.Take)
 			if !ok {
 				return nil
 			}
-			degrees = zeroed(degrees, c.N)
-			if err := r.Graph.Degree(nodes, first.dir, types, degrees); err != nil {
+			request := graph.ExpandRequest{Sources: nodes, Direction: first.dir, Types: types, Limit: 2 * narrowDegree * c.N}
+			if err := r.Graph.Expand(&request, &probe); err != nil {
 				return err
 			}
-			total := int64(0)
-			for _, n := range degrees {
-				total += n
-			}
-			if total > 2*narrowDegree*int64(c.N) {
+			if !request.Done() { // some of these nodes are dense
 				return byRow(c)
 			}
 			return narrow(c)
