@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"graticule/cypher/cyphertest"
+	"graticule/cypher/exec"
 	"graticule/graph"
 	"graticule/internal/social"
 )
@@ -94,6 +95,8 @@ func BenchmarkTemplates(b *testing.B) {
 		b.Fatal(err)
 	}
 	defer d.Close()
+	d.Workers = &exec.Workers{} // which keep coroutines, as on a server
+	defer d.Workers.Close()
 	begin := time.Now()
 	rows, err := network.Load(func(query string, rows []any) error {
 		params := graph.NewMap(1)

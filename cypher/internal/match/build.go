@@ -187,7 +187,9 @@ func (b *builder) solve(o *order, i int) bool {
 	step, pruned := b.pruned(x, a)
 	if !pruned {
 		step = Op{Name: x.operator(a), Details: details, Rows: a.rows, build: b.expand(x, a, earlier, onPath), many: b.expandMany(x, a, earlier)}
-		step.through = x.through(a, earlier)
+		if b.p.whole { // else chunks begin small (collector)
+			step.through = x.through(a, earlier)
+		}
 		if step = b.avoidingDense(step, x, a, earlier); a.index != nil {
 			step = b.orScan(step, x.conditions(), x.eachRel(x.scans, earlier))
 		} else if !a.haveFrom && !a.haveTo && !x.bound {

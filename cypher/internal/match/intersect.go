@@ -97,7 +97,7 @@ func (b *builder) byNarrowLeg(x *intersection) func(r *eval.Run, next eval.Take)
 		return cmp.Compare(b.meanDegree(l.x, l.haveFrom), b.meanDegree(m.x, m.haveFrom))
 	})
 	first := legs[0]
-	if b.meanDegree(first.x, first.haveFrom) > narrowDegree {
+	if !b.p.whole || b.meanDegree(first.x, first.haveFrom) > narrowDegree {
 		return nil
 	}
 	var steps []func(r *eval.Run, next eval.Take) eval.Take

@@ -125,10 +125,10 @@ func (x *Rel) degreeAt(r *eval.Run, f eval.Frame, atFrom bool) (int64, error) {
 
 // link returns the step that chooses for each row between usual and the reversal, which leads to next.
 func (v *reversal) link(r *eval.Run, usual, next eval.Push) eval.Push {
-	back := linkSteps(r, v.ops, next, nil)
 	if v.input != nil {
-		return v.input.link(r, usual, back)
+		return v.input.link(r, usual, linkSteps(r, v.ops, next, nil))
 	}
+	var back eval.Push // few runs need it
 	return func(f eval.Frame) error {
 		reverse, err := v.prefer(r, f)
 		switch {
@@ -136,6 +136,8 @@ func (v *reversal) link(r *eval.Run, usual, next eval.Push) eval.Push {
 			return err
 		case !reverse:
 			return usual(f)
+		case back == nil:
+			back = linkSteps(r, v.ops, next, nil)
 		}
 		return back(f)
 	}

@@ -138,7 +138,7 @@ func linkSteps(r *eval.Run, ops []Op, emit eval.Push, many eval.Take) eval.Push 
 				row = o.many(r, many)
 			}
 			many = o.through(r, many)
-		case o.fills != nil && o.reversal == nil && i > 0:
+		case o.fills != nil && o.reversal == nil && i > 0 && ops[i-1].Rows > 1:
 			row, many = collecting(r, o, emit, many)
 		case o.many != nil:
 			row, many = o.many(r, many), nil

@@ -219,12 +219,12 @@ type collector struct {
 	in    *eval.Chunk // whose row at the step works on; nil if it works on any other
 	at    int
 	busy  bool
-	size  int // of the next chunk. It begins at one and doubles, for the consumer may not want more
+	size  int // rows so far, up to a bound. A chunk has half as many, for the consumer may not want more
 }
 
 // collecting links a step for rows and for chunks, in front of consumers of both.
 func collecting(r *eval.Run, o *Op, emit eval.Push, next eval.Take) (eval.Push, eval.Take) {
-	g := &collector{emit: emit, next: next, nodes: len(o.fills.nodes), size: 1}
+	g := &collector{emit: emit, next: next, nodes: len(o.fills.nodes)}
 	for _, slot := range slices.Concat(o.fills.nodes, o.fills.rels) {
 		g.found = append(g.found, eval.Lane{Slot: slot})
 	}
@@ -246,14 +246,15 @@ func (g *collector) take(c *eval.Chunk) (err error) {
 	}
 	g.at = 0
 	if err = cmp.Or(g.flush(), err); err != nil {
-		g.size = 1
+		g.size = 0
 	}
 	g.in, g.busy = nil, false
 	return err
 }
 
 func (g *collector) add(f eval.Frame) error {
-	if g.in == nil || &f[0] != &g.in.F[0] { // rows that a join had put off have a frame of their own
+	g.size = min(g.size+1, eval.ChunkRows)
+	if g.in == nil || g.size <= fewRows || &f[0] != &g.in.F[0] { // rows that a join had put off have a frame of their own
 		return g.pass(func() error { return g.emit(f) })
 	}
 	for k := range g.found {
@@ -263,7 +264,7 @@ func (g *collector) add(f eval.Frame) error {
 			l.Rels = append(l.Rels, f[l.Slot].RelID())
 		}
 	}
-	if g.rows = append(g.rows, int32(g.at)); len(g.rows) < g.size {
+	if g.rows = append(g.rows, int32(g.at)); 2*len(g.rows) < g.size {
 		return nil
 	}
 	return g.flush()
@@ -304,7 +305,7 @@ func (g *collector) flush() error {
 	for k := range g.found {
 		g.found[k].Nodes, g.found[k].Rels = g.found[k].Nodes[:0], g.found[k].Rels[:0]
 	}
-	g.rows, g.size = g.rows[:0], min(2*g.size, eval.ChunkRows)
+	g.rows = g.rows[:0]
 	return g.aside(func() error { return g.next(out) })
 }
 

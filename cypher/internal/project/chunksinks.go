@@ -304,10 +304,10 @@ func (s *GroupSink) groupsOf(c *eval.Chunk) error {
 		return err
 	}
 	byInt := len(s.P.keys) == 1 && !cols.keys[0].Boxed && !cols.keys[0].Mixed && cols.keys[0].Kind == graph.KindInt
+	ints := cols.keys[0].Bits
 	for i := range c.N {
-		small := byInt && cols.keys[0].Bits[i] < smallKeys
-		if small && cols.small != nil && cols.small[cols.keys[0].Bits[i]] != nil {
-			cols.groups = append(cols.groups, cols.small[cols.keys[0].Bits[i]])
+		if byInt && ints[i] < uint64(len(cols.small)) && cols.small[ints[i]] != nil {
+			cols.groups = append(cols.groups, cols.small[ints[i]])
 			continue
 		}
 		cols.values = cols.values[:0]
@@ -321,11 +321,9 @@ func (s *GroupSink) groupsOf(c *eval.Chunk) error {
 				return err
 			}
 		}
-		if small && s.Place >= eval.ChunkRows { // fewer rows are not worth the array
-			if cols.small == nil {
-				cols.small = make([]*group, smallKeys)
-			}
-			cols.small[cols.keys[0].Bits[i]] = g
+		if byInt && ints[i] < smallKeys {
+			cols.small = append(cols.small, make([]*group, max(0, int(ints[i])+1-len(cols.small)))...)
+			cols.small[ints[i]] = g
 		}
 		cols.groups = append(cols.groups, g)
 	}
