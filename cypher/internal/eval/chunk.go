@@ -11,8 +11,8 @@ import (
 // only, as a scan, an expansion or an UNWIND makes them: the row is kept once, the
 // entities as arrays of ids, the values as columns. Conditions, keys and arguments
 // are computed on a whole chunk (vector.go); who needs a row writes what differs
-// into the frame. Only statements that do not write use chunks: what they read does
-// not change on the way.
+// into the frame. Chunks are used only where no write follows at once: what is read
+// must not change on the way.
 type Chunk struct {
 	F     Frame
 	N     int
@@ -301,28 +301,6 @@ func (r *Run) NodeColumn(ids []graph.NodeID, key string, out *graph.Column) erro
 }
 
 const ScanBatch = 256
-
-// Each hands the ids of a cursor to next, in the slot of a node.
-func (r *Run) Each(c graph.NodeCursor, slot int, f Frame, next Push) error {
-	defer c.Close()
-	var buf [ScanBatch]graph.NodeID
-	for {
-		k, err := c.Next(buf[:])
-		if err != nil || k == 0 {
-			return err
-		}
-		if err := r.Check(); err != nil {
-			return err
-		}
-		r.Charge(k)
-		for _, id := range buf[:k] {
-			f[slot] = graph.NodeRef(id)
-			if err := next(f); err != nil {
-				return err
-			}
-		}
-	}
-}
 
 // EachNode hands on a row for each node.
 func (r *Run) EachNode(ids []graph.NodeID, slot int, f Frame, next Push) error {

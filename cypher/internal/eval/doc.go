@@ -5,8 +5,8 @@
 // the next Sink, so that only operators that keep rows allocate for each.
 //
 // Beside rows there are chunks (chunk.go): rows that share a frame and differ in some entities or values, held as arrays.
-// An expression may also be compiled to a Vector, which computes it for a whole chunk (vector.go). Statements that write,
-// and profiled ones, use rows only.
+// An expression may also be compiled to a Vector, which computes it for a whole chunk (vector.go). Profiled statements
+// use rows only, and so do those that write, but for what they read before they aggregate or sort.
 //
 // A Run reads the Graph (graph.go, run.go), counts the memory that operators keep (keep.go), and gives them temporary
 // files for what does not fit (overflow.go). It belongs to one goroutine at a time; the package starts none.

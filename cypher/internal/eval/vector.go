@@ -511,20 +511,5 @@ func (c *Compiler) logicVector(e *ast.Binary) Vector {
 	if e.Op == ast.OpOr {
 		join = fn.Or
 	}
-	return func(r *Run, c *Chunk, out *graph.Column) error {
-		a, b := GetColumn(), GetColumn()
-		defer PutColumn(a)
-		defer PutColumn(b)
-		if err := left(r, c, a); err != nil {
-			return err
-		}
-		if err := right(r, c, b); err != nil {
-			return err
-		}
-		out.Reset()
-		for i := range c.N {
-			out.Append(join(a.At(i), b.At(i)))
-		}
-		return nil
-	}
+	return pairwise(left, right, func(_ *fn.Context, a, b graph.Value) (graph.Value, error) { return join(a, b), nil })
 }

@@ -101,14 +101,14 @@ func (n *Node) anyRow() *Node {
 
 // scan looks at all nodes that have the labels of n.
 func (n *Node) scan() access {
-	a := access{name: "AllNodesScan", scans: true, details: n.title(), build: n.scanAll(), many: n.scanChunks()}
+	a := access{name: "AllNodesScan", scans: true, details: n.title(), build: n.scanRow, many: n.scanChunks}
 	switch {
 	case len(n.Must) == 1 || (len(n.Must) == 0 && len(n.anyOf) == 1):
-		a.name, a.build = "NodeByLabelScan", n.scanLabels()
+		a.name = "NodeByLabelScan"
 	case len(n.Must) > 1:
-		a.name, a.build = "IntersectionNodeByLabelsScan", n.scanLabels()
+		a.name = "IntersectionNodeByLabelsScan"
 	case len(n.anyOf) > 1:
-		a.name, a.build = "UnionNodeByLabelsScan", n.scanLabels()
+		a.name = "UnionNodeByLabelsScan"
 	}
 	return a
 }

@@ -466,8 +466,8 @@ func (pl *planner) chain(from *Node, hops []reachHop) string {
 // what follows, by a path or a group, or by another relationship, which must be none of them.
 func (pl *planner) keepsList(x *Rel) bool {
 	return pl.wanted(x.Slot) || pl.readsRel(x.Slot) || x.relsTo >= 0 || x.nodesFrom >= 0 || x.nodesTo >= 0 || len(pl.p.Paths) > 0 ||
-		len(pl.p.sharing(x)) > 0 || slices.ContainsFunc(pl.p.Rels, func(other *Rel) bool { return other.reads[x.Slot] || !other.plainWalk() }) ||
-		pl.p.lengthMatters(x)
+		len(pl.p.sharing(x)) > 0 || pl.p.lengthMatters(x) ||
+		slices.ContainsFunc(pl.p.Rels, func(other *Rel) bool { return other.reads[x.Slot] || !other.plainWalk() })
 }
 
 func (pl *planner) wanted(slot int) bool { return pl.p.Needed == nil || pl.p.Needed[slot] }

@@ -151,7 +151,6 @@ func (b *builder) byRelationship(x *Rel, haveFrom bool, earlier []*Rel) (out []s
 		}
 		out = append(out, shortcut{u.count, func(r *eval.Run, next eval.Push) eval.Push {
 			var solved graph.Value
-			var each eval.Push // has large buffers, so it is built when it is needed
 			keep := func(f eval.Frame) error {
 				if f[fromSlot].NodeID() != solved.NodeID() {
 					return nil
@@ -159,10 +158,9 @@ func (b *builder) byRelationship(x *Rel, haveFrom bool, earlier []*Rel) (out []s
 				f[fromSlot] = solved
 				return next(f)
 			}
+			each := x.eachRel(u.found, earlier)(r, keep)
 			return func(f eval.Frame) error {
-				if solved = f[fromSlot]; each == nil {
-					each = x.eachRel(u.found, earlier)(r, keep)
-				}
+				solved = f[fromSlot]
 				err := each(f)
 				f[fromSlot] = solved
 				return err

@@ -9,8 +9,7 @@
 //	Scans and seeks    access.go indexes.go sources.go ordered.go vectorsearch.go
 //	Expansions, joins  expand.go through.go intersect.go dense.go sides.go join.go lookup.go semijoin.go putoff.go
 //	Paths              quantified.go reach.go prune.go covered.go detour.go shortest.go selector.go automaton.go
-//	Counting matches   countstore.go countplan.go countpaths.go countbranches.go countpairs.go countsieve.go
-//	                   countclasses.go
+//	Counting matches   countstore.go countplan.go countpaths.go countbranches.go countpairs.go countclasses.go
 //
 // A Pattern may be used by many runs at once; what belongs to one run is in its State. The package starts no goroutine.
 package match

@@ -65,55 +65,17 @@ func (x *Rel) sides(haveFrom bool) (from, to int, dir graph.Direction) {
 
 // expandOne walks one relationship from its solved end.
 func (x *Rel) expandOne(haveFrom bool, earlier []*Rel) stepBuilder {
-	fromSlot, toSlot, dir := x.sides(haveFrom)
-	slot := x.Slot
-	plain := x.test == nil && len(x.Props) == 0 && !x.bound
+	chunks := x.expandChunks(haveFrom, earlier)
 	return func(r *eval.Run, next eval.Push) eval.Push {
-		types := x.typeSet(r)
+		if !x.bound {
+			return chunks(r, r.ByRow(next))
+		}
 		return func(f eval.Frame) error {
-			if f[fromSlot].Kind() != graph.KindNode {
-				return nil
-			}
-			ids, ok := types()
-			if !ok {
-				return nil
-			}
-			bound := f[slot]
-			e := r.Expander()
-			defer r.Release(e)
-			e.Source[0] = f[fromSlot].NodeID()
-			e.Request = graph.ExpandRequest{Sources: e.Source[:], Direction: dir, Types: ids, Limit: eval.ExpandLimit}
-			for !e.Request.Done() {
-				if err := r.Graph.Expand(&e.Request, &e.Out); err != nil {
-					return err
-				}
-				if err := r.Alive(); err != nil {
-					return err
-				}
-				r.Charge(len(e.Out.Rel))
-				for i, rel := range e.Out.Rel {
-					if len(earlier) > 0 && usedBy(earlier, f, rel) {
-						continue
-					}
-					v := graph.RelRef(rel)
-					if !plain {
-						if x.bound && (bound.Kind() != graph.KindRel || bound.RelID() != rel) {
-							continue
-						}
-						if ok, err := x.accepts(r, f, v); err != nil {
-							return err
-						} else if !ok {
-							continue
-						}
-					}
-					f[slot] = v
-					f[toSlot] = graph.NodeRef(e.Out.Neighbour[i])
-					if err := next(f); err != nil {
-						return err
-					}
-				}
-			}
-			return nil
+			bound := f[x.Slot]
+			defer func() { f[x.Slot] = bound }()
+			return chunks(r, r.ByRow(filterStep(func(_ *eval.Run, f eval.Frame) (graph.Value, error) {
+				return graph.Equal(f[x.Slot], bound), nil
+			})(r, next)))(f)
 		}
 	}
 }
@@ -230,38 +192,12 @@ func (u *indexUse) found(r *eval.Run, f eval.Frame, use func(graph.RelCursor) er
 // eachRel solves a relationship and both its ends from nothing.
 func (x *Rel) eachRel(from relCursors, earlier []*Rel) stepBuilder {
 	return func(r *eval.Run, next eval.Push) eval.Push {
-		var ids [eval.ScanBatch]graph.RelID
-		var ends [eval.ScanBatch]graph.RelEnds
-		return func(f eval.Frame) error {
-			return from(r, f, func(c graph.RelCursor) error {
-				defer c.Close()
-				for {
-					n, err := c.Next(ids[:], ends[:])
-					if err != nil || n == 0 {
-						return err
-					}
-					if err := r.Check(); err != nil {
-						return err
-					}
-					r.Charge(n)
-					for k := range n {
-						v := graph.RelRef(ids[k])
-						if len(earlier) > 0 && usedBy(earlier, f, ids[k]) {
-							continue
-						}
-						if ok, err := x.accepts(r, f, v); err != nil {
-							return err
-						} else if !ok {
-							continue
-						}
-						f[x.Slot] = v
-						if err := x.orient(ends[k], f, next); err != nil {
-							return err
-						}
-					}
-				}
-			})
+		if x.Direction != graph.Both {
+			return x.relChunks(from, earlier)(r, r.ByRow(next))
 		}
+		return x.relChunks(from, earlier)(r, r.ByRow(func(f eval.Frame) error {
+			return x.orient(graph.RelEnds{Start: f[x.From.Slot].NodeID(), End: f[x.To.Slot].NodeID()}, f, next)
+		}))
 	}
 }
 

@@ -16,11 +16,10 @@ import (
 
 // reachHop is one hop of such a chain.
 type reachHop struct {
-	x         *Rel
-	dir       graph.Direction
-	node      *Node       // it arrives at
-	filters   []predicate // on that node alone
-	fromStart bool
+	x       *Rel
+	dir     graph.Direction
+	node    *Node       // it arrives at
+	filters []predicate // on that node alone
 }
 
 // layer is the set of nodes reached after some hops, each with its proof.

@@ -119,7 +119,7 @@ func (s *semiJoin) among(pl *planner) float64 {
 // findRelated solves a node by a semi join. If that fails it scans, for the error may be of a node that no row reaches.
 func (n *Node) findRelated(s *semiJoin) eval.Source {
 	return func(r *eval.Run, next eval.Take) eval.Push {
-		scan, checked := n.scanChunks()(r, next), r.Sieved(n.sift(), next)
+		scan, checked := n.scanChunks(r, next), r.Sieved(n.sift(), next)
 		return func(f eval.Frame) error {
 			var seen eval.IdSet
 			var ids []graph.NodeID

@@ -7,23 +7,37 @@ import (
 	"graticule/graph"
 )
 
-// scanChunks is scanAll, or scanLabels for a node that must have labels.
-func (n *Node) scanChunks() eval.Source {
-	return func(r *eval.Run, next eval.Take) eval.Push {
-		if !n.scanDecides() {
-			next = r.Sieved(n.sift(), next)
+// candidates hands on the nodes with the rarest label that n must have, or with one of those of which it has one, or all.
+func (n *Node) candidates(r *eval.Run, next eval.Take) eval.Push {
+	return func(f eval.Frame) error {
+		if len(n.Must) == 0 && len(n.anyOf) > 0 {
+			return chunksOfAny(r, n, f, next)
 		}
-		return func(f eval.Frame) error {
-			if len(n.Must) == 0 && len(n.anyOf) > 0 {
-				return chunksOfAny(r, n, f, next)
-			}
-			label, ok := r.Rarest(n.Must)
-			if !ok {
-				return nil
-			}
-			return r.EachChunkOf(max(n.scanRows, eval.ChunkRows), r.NodesWith(label), n.Slot, f, next)
+		label, ok := r.Rarest(n.Must)
+		if !ok {
+			return nil
 		}
+		return r.EachChunkOf(max(n.scanRows, eval.ChunkRows), r.NodesWith(label), n.Slot, f, next)
 	}
+}
+
+// scanChunks solves n by a scan.
+func (n *Node) scanChunks(r *eval.Run, next eval.Take) eval.Push {
+	if n.scanDecides() {
+		return n.candidates(r, next)
+	}
+	return n.checked(n.candidates)(r, next)
+}
+
+// scanRow is scanChunks that checks each node only when its row is wanted.
+func (n *Node) scanRow(r *eval.Run, next eval.Push) eval.Push {
+	if !n.scanDecides() {
+		next = n.check(false)(r, next)
+	}
+	return n.candidates(r, func(c *eval.Chunk) error {
+		r.Charge(c.N)
+		return c.Each(next)
+	})
 }
 
 // chunksOfAny hands on the nodes with one of the labels of n, each once.
@@ -64,7 +78,7 @@ func (n *Node) scanDecides() bool {
 	return len(n.Props) == 0 && (n.test == nil || n.plainLabel() != "")
 }
 
-// expandChunks is expandOne.
+// expandChunks walks one relationship from its solved end.
 func (x *Rel) expandChunks(haveFrom bool, earlier []*Rel) eval.Source {
 	fromSlot, toSlot, dir := x.sides(haveFrom)
 	plain := x.test == nil && len(x.Props) == 0
@@ -108,7 +122,7 @@ func (x *Rel) expandChunks(haveFrom bool, earlier []*Rel) eval.Source {
 	}
 }
 
-// relChunks is eachRel for relationships of one direction.
+// relChunks solves a relationship and both its ends from nothing. It gives one without a direction only as it is stored.
 func (x *Rel) relChunks(from relCursors, earlier []*Rel) eval.Source {
 	plain := x.test == nil && len(x.Props) == 0
 	startSlot, endSlot := x.From.Slot, x.To.Slot
@@ -136,6 +150,7 @@ func (x *Rel) relChunks(from relCursors, earlier []*Rel) eval.Source {
 					if err := r.Check(); err != nil {
 						return err
 					}
+					r.Charge(got)
 					n := 0
 					for k := range got {
 						if len(earlier) > 0 && usedBy(earlier, f, rels[k]) {

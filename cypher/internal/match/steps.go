@@ -263,58 +263,6 @@ func propsEqual(r *eval.Run, v graph.Value, f eval.Frame, props []PropEquals) (b
 	return true, nil
 }
 
-func (n *Node) scanAll() stepBuilder {
-	return func(r *eval.Run, next eval.Push) eval.Push {
-		next = n.check(false)(r, next)
-		return func(f eval.Frame) error { return r.Each(r.Graph.ScanNodes(), n.Slot, f, next) }
-	}
-}
-
-// scanLabels scans the smallest of the labels a match must have, or each of those of which it has one.
-func (n *Node) scanLabels() stepBuilder {
-	return func(r *eval.Run, next eval.Push) eval.Push {
-		check := n.check(false)(r, next)
-		if n.scanDecides() {
-			check = next // the scan has tested it
-		}
-		return func(f eval.Frame) error {
-			if len(n.Must) == 0 {
-				return scanAnyOf(r, n, f, check)
-			}
-			label, ok := r.Rarest(n.Must)
-			if !ok {
-				return nil
-			}
-			return r.Each(r.Graph.ScanLabel(label), n.Slot, f, check)
-		}
-	}
-}
-
-func scanAnyOf(r *eval.Run, n *Node, f eval.Frame, next eval.Push) error {
-	var before []graph.LabelID
-	for _, name := range n.anyOf {
-		label, ok := r.Graph.Label(name)
-		if !ok || slices.Contains(before, label) {
-			continue
-		}
-		earlier := before
-		err := r.Each(r.Graph.ScanLabel(label), n.Slot, f, func(f eval.Frame) error {
-			for _, l := range earlier { // found by an earlier scan
-				r.NodeArg[0] = f[n.Slot].NodeID()
-				if err := r.Graph.HasLabel(r.NodeArg[:], l, r.BoolArg[:]); err != nil || r.BoolArg[0] {
-					return err
-				}
-			}
-			return next(f)
-		})
-		if err != nil {
-			return err
-		}
-		before = append(before[:len(before):len(before)], label)
-	}
-	return nil
-}
-
 // find solves a node by equalities: with an index where there is one. A node that
 // is settled by them needs no check where equal keys mean equal values.
 func (n *Node) find(keys []string, values []eval.Expr, settled bool) stepBuilder {
