@@ -276,3 +276,20 @@ func TestAppendsInOneStatement(t *testing.T) {
 		t.Errorf("got %s", got)
 	}
 }
+
+// A condition within a repetition may name any other node of the pattern, wherever the plan begins.
+func TestRepetitionsReadSolvedNodes(t *testing.T) {
+	m := newTangle(t, 300, 900)
+	for pattern, condition := range map[string]string{
+		"(a) (()-[:X]->() WHERE a.v = 2){2} (z:N {k: 7})":                   "a.v = 2",
+		"(a)-[:Y]-() (()-[:X]->(:N) WHERE a.v = 2){1,2} (z:N {k: 7})":       "a.v = 2",
+		"(a)-[:Y]-() (()-[:X]->(:N) WHERE a.v = 2){1,2} (z), (z)--({k: 7})": "a.v = 2",
+		"(a:N {k: 7}) (()-[:X]-() WHERE z.v = 2){1,3} (z)":                  "z.v = 2",
+	} {
+		query := "MATCH " + pattern + " RETURN a.k, z.k"
+		m.same(query, "MATCH "+strings.Replace(pattern, " WHERE "+condition, "", 1)+" WHERE "+condition+" RETURN a.k, z.k")
+		if len(m.answer(query)) == 0 {
+			t.Errorf("%s has no rows", query)
+		}
+	}
+}

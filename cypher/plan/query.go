@@ -41,6 +41,7 @@ type Rel struct {
 	Min, Max   int64
 	Conditions []Condition
 	Kind       RelKind
+	Needs      []int // other elements, which conditions on its steps read: these are solved first
 	// Counted tells that of an expansion from From (0), or from To (1), only the
 	// number of rows matters, if it is the last step.
 	Counted [2]bool

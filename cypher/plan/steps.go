@@ -60,7 +60,7 @@ func (p *planner) extendRels(s *state, emit func(adds []int, op Op)) bool {
 	rows := max(s.rows, leastRows)
 	for j := range p.q.Rels {
 		x, f, e := &p.q.Rels[j], &p.rels[j], len(p.q.Nodes)+j
-		if s.set.has(e) {
+		if s.set.has(e) || !s.set.hasAll(x.Needs) {
 			continue
 		}
 		op := Op{Kind: Solve, Rel: j, HaveFrom: s.set.has(x.From), HaveTo: s.set.has(x.To)}

@@ -94,7 +94,7 @@ func (c *Compiler) quantified(p *Pattern, q *ast.QuantifiedPath, known map[strin
 		rep.groups = append(rep.groups, groupVariable{single: innerScope.Slots[name], group: c.Bind(name, kind)})
 	}
 	if later != nil {
-		p.later = append(p.later, func() { c.eachRepetition(p, rep, innerScope, later) })
+		p.later = append(p.later, func() { c.eachRepetition(p, x, innerScope, later) })
 	}
 	p.Rels = append(p.Rels, x)
 	if len(later) == 0 && rep.simple(x) {
@@ -106,11 +106,11 @@ func (c *Compiler) quantified(p *Pattern, q *ast.QuantifiedPath, known map[strin
 
 // eachRepetition adds conditions on the steps of a repetition that can be told
 // only when the whole pattern is solved.
-func (c *Compiler) eachRepetition(p *Pattern, rep *repetition, inner *eval.Scope, conditions []ast.Expr) {
-	saved := c.Scope
+func (c *Compiler) eachRepetition(p *Pattern, x *Rel, inner *eval.Scope, conditions []ast.Expr) {
+	rep, saved := x.repeat, c.Scope
 	defer func() { c.Scope = saved }()
 	c.Scope = saved.Clone()
-	deps := map[int]bool{}
+	deps := map[int]bool{x.Slot: true}
 	for _, g := range rep.groups {
 		for name, slot := range inner.Slots {
 			if slot == g.single {
@@ -127,8 +127,10 @@ func (c *Compiler) eachRepetition(p *Pattern, rep *repetition, inner *eval.Scope
 			}
 		}
 		p.preds = append(p.preds, predicate{deps: deps, text: "each repetition", test: func(r *eval.Run, f eval.Frame) (graph.Value, error) {
-			if len(rep.groups) == 0 {
+			if len(f[x.Slot].AsListOrNil()) == 0 {
 				return graph.True, nil
+			} else if len(rep.groups) == 0 { // all repetitions are alike
+				return test(r, f)
 			}
 			for i := range f[rep.groups[0].group].AsList() {
 				for _, g := range rep.groups {

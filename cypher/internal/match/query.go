@@ -143,6 +143,10 @@ func (pl *planner) planRel(x *Rel) plan.Rel {
 	case x.bound:
 		out.Kind = plan.Bound
 	}
+	if out.Needs = pl.elements(x.reads); x.repeat != nil {
+		out.Needs = pl.elements(x.repeat.outside)
+	}
+	out.Needs = slices.DeleteFunc(out.Needs, func(e int) bool { return e == pl.at[x.Slot] })
 	for _, s := range x.conditions() {
 		when := s.known
 		if when == knownParameter {
