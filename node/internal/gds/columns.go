@@ -1,6 +1,7 @@
 package gds
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -34,6 +35,17 @@ var columnTypes = map[string]string{
 	"ANY":               "propertyValue value relationshipDistribution",
 }
 
+// typeOfColumn is columnTypes by column. Every start of a server declares thousands of them.
+var typeOfColumn = func() map[string]string {
+	types := map[string]string{}
+	for typ, columns := range columnTypes {
+		for name := range strings.FieldsSeq(columns) {
+			types[name] = typ
+		}
+	}
+	return types
+}()
+
 // declareColumns writes the outputs of a signature. name:TYPE overrides columnTypes.
 func declareColumns(names string) string {
 	out := strings.Fields(names)
@@ -42,12 +54,7 @@ func declareColumns(names string) string {
 			out[i] = strings.Replace(name, ":", " :: ", 1)
 			continue
 		}
-		out[i] = name + " :: INTEGER"
-		for typ, columns := range columnTypes {
-			if strings.Contains(columns, name) && slices.Contains(strings.Fields(columns), name) {
-				out[i] = name + " :: " + typ
-			}
-		}
+		out[i] = name + " :: " + cmp.Or(typeOfColumn[name], "INTEGER")
 	}
 	return strings.Join(out, ", ")
 }

@@ -81,12 +81,13 @@ func addOldColumns(row fields, property string) {
 
 // deprecated returns the procedures under their old names.
 func deprecated(all []procedure) (out []procedure) {
+	oldNames := map[string][]string{}
+	for old := range renamed {
+		oldNames[presentName(old)] = append(oldNames[presentName(old)], old)
+	}
 	for _, p := range all {
-		names := []string{"gds.alpha" + p.name[len("gds"):], "gds.beta" + p.name[len("gds"):]}
-		for old := range renamed {
-			names = append(names, old)
-		}
-		for _, old := range names {
+		tiers := []string{"gds.alpha" + p.name[len("gds"):], "gds.beta" + p.name[len("gds"):]}
+		for _, old := range append(tiers, oldNames[p.name]...) {
 			if presentName(old) != p.name || old == alphaProjectFunction {
 				continue
 			}
