@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"runtime/debug"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -48,13 +49,21 @@ func (e *Engine) Stepwise() { e.lib.Stepwise = true }
 // WithoutPasses leaves the named optional passes of the planner out from now on, for tests.
 func (e *Engine) WithoutPasses(names ...string) { e.lib.Without = names }
 
+// builtins have no state and are never changed, so all engines share them.
+var builtins = sync.OnceValues(func() (map[string]*fn.Function, exec.Procedures) {
+	functions := fn.Builtins()
+	for _, f := range apoc.Functions() {
+		functions[lowerASCII(f.Name)] = f
+	}
+	return functions, builtinProcedures()
+})
+
 // New makes an engine with the built-in functions and procedures, and more of
 // the latter by lower-case name.
 func New(more exec.Procedures) *Engine {
-	e := &Engine{lib: exec.Library{Functions: fn.Builtins(), Procedures: builtinProcedures()}, plans: map[planKey]*Prepared{}}
-	for _, f := range apoc.Functions() {
-		e.lib.Functions[lowerASCII(f.Name)] = f
-	}
+	functions, procedures := builtins()
+	e := &Engine{plans: map[planKey]*Prepared{}}
+	e.lib.Functions, e.lib.Procedures = maps.Clone(functions), maps.Clone(procedures)
 	e.lib.Prepare = e.nested
 	runSchema := apoc.RunSchema(e.nestedSchema)
 	e.lib.Procedures[lowerASCII(runSchema.Name)] = runSchema
