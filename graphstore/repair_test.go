@@ -62,6 +62,15 @@ func (p *patient) clone() *patient {
 	return &c
 }
 
+// awaitPebble returns when Pebble has stopped changing the folder of an open store that takes no writes.
+func (p *patient) awaitPebble() {
+	eventually(p.t, "no flush or compaction runs", func() bool {
+		m := p.db.Metrics()
+		return m.Flush.NumInProgress == 0 && m.Compact.NumInProgress == 0
+	})
+	p.db.TestOnlyWaitForCleaning()
+}
+
 func (p *patient) open() (err error) {
 	p.Store, err = Open(p.cfg)
 	return err
@@ -185,16 +194,18 @@ func TestOpenNeedsOnlyTheVitalTables(t *testing.T) {
 	must[[]replication.Result](t)(crashed.Apply(r.log))
 	crashed.quiesce()
 	noError(t, errors.Join(crashed.save(), crashed.db.LogData(nil, pebble.Sync)))
-	vital := crashed.VitalTables()
-	if len(vital) == 0 || len(vital) >= len(crashed.files("*.sst")) {
-		t.Fatalf("%v are vital, of %v", vital, crashed.files("*.sst"))
+	crashed.awaitPebble()
+	vital, image := crashed.VitalTables(), crashed.clone()
+	noError(t, crashed.Close())
+	if len(vital) == 0 || len(vital) >= len(image.files("*.sst")) {
+		t.Fatalf("%v are vital, of %v", vital, image.files("*.sst"))
 	}
 	for name, damage := range fileDamages {
-		for _, table := range crashed.files("*.sst") {
+		for _, table := range image.files("*.sst") {
 			if table = filepath.Base(table); slices.Contains(vital, table) {
 				continue
 			}
-			p := crashed.clone()
+			p := image.clone()
 			noError(t, damage(filepath.Join(p.cfg.Dir, table)))
 			if err := p.open(); err != nil {
 				t.Fatalf("%s %s: %v", table, name, err)
@@ -204,7 +215,6 @@ func TestOpenNeedsOnlyTheVitalTables(t *testing.T) {
 			p.requireSound()
 		}
 	}
-	noError(t, crashed.Close())
 }
 
 func TestAllTablesOfASmallStoreAreVital(t *testing.T) {
