@@ -51,17 +51,20 @@ func (n *Set) rttsBetween(regions []string) regionRTTs {
 	}
 	r := &n.recentRTTs
 	r.mu.Lock()
-	defer r.mu.Unlock()
-	if time.Since(r.taken) < regionRTTsKept && r.rtts.cover(regions, regions) {
-		return r.rtts
+	rtts, taken := r.rtts, r.taken
+	r.mu.Unlock() // callers do not queue behind one that waits for a region which is down
+	if time.Since(taken) < regionRTTsKept && rtts.cover(regions, regions) {
+		return rtts
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), regionRTTsTimeout)
 	defer cancel()
-	for r.rtts = n.RegionRTTs(ctx); !r.rtts.cover(regions, regions) && local.Sleep(ctx, local.DutyInterval); {
-		r.rtts = n.RegionRTTs(ctx)
+	for rtts = n.RegionRTTs(ctx); !rtts.cover(regions, regions) && local.Sleep(ctx, local.DutyInterval); {
+		rtts = n.RegionRTTs(ctx)
 	}
-	r.taken = time.Now()
-	return r.rtts
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.rtts, r.taken = rtts, time.Now()
+	return rtts
 }
 
 func (r regionRTTs) cover(from, to []string) bool {
