@@ -2,6 +2,7 @@ package replica
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"net"
 	"os"
@@ -135,6 +136,7 @@ func (d *Replica) dialFeed(ctx context.Context) (net.Conn, error) {
 			d.upstream.Store(watched)
 		}
 		go d.reviewFeed(ctx, def, source.id, watched)
+		go d.probeAfterElections(ctx, watched)
 		own := d.Store.History()
 		d.wg.Go(func() { d.checkHistory(ctx, own, watched.Done()) })
 		return watched, nil
@@ -176,6 +178,31 @@ func (d *Replica) reviewFeed(ctx context.Context, def *catalog.Database, source 
 		}
 		if all := d.feedSources(ctx, def); len(all) > 0 && all[0].id != source && all[0].suits() {
 			c.Close()
+			return
+		}
+	}
+}
+
+// probeAfterElections ends a feed whose source does not answer when a new leader has announced itself. An election is
+// the first sign that the source has died, seconds before the feed's own timeout.
+func (d *Replica) probeAfterElections(ctx context.Context, c *local.Feed) {
+	for {
+		select {
+		case <-c.Done():
+			return
+		case <-ctx.Done():
+			return
+		case <-d.leaderNews():
+		}
+		if l := d.learned.Load(); l == nil || !l.sure || l.id == c.Server || d.Copying().Active { // a copy delays answers
+			continue
+		}
+		rtt, _ := d.n.Members.Topology().RTT(d.n.ID, c.Server)
+		probe, cancel := context.WithTimeout(ctx, leadsTimeout+2*rtt)
+		var leader string
+		err := d.n.Peers.Call(probe, c.Server, peer.Request{Op: "leader", Database: d.Def.ID}, &leader)
+		if cancel(); errors.Is(err, failure.ErrNoAnswer) {
+			_ = c.Close() // it is given up
 			return
 		}
 	}
