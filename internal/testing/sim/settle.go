@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -21,13 +22,14 @@ func (w *world) settleWithin(limit time.Duration) {
 		}
 		err := within(time.Until(deadline), func() error {
 			if db.mayStall && db.explainsStall() {
-				db.beginReplacement(time.Now())
-				db.retired.Store(true)
+				db.giveUp()
 				return nil
 			}
 			return db.converged()
 		})
-		if err != nil {
+		if err != nil && db.mayStall && db.abstains() { // only now, because that usually passes
+			db.giveUp()
+		} else if err != nil {
 			w.fail("no-convergence", "%v, %v after the last fault: %v", db, limit, err)
 		}
 		if db.retired.Load() {
@@ -46,6 +48,18 @@ func (w *world) settleWithin(limit time.Duration) {
 func (db *database) explainsStall() bool {
 	replicas, _ := db.replicas() // none is no explanation
 	return slices.ContainsFunc(replicas, func(r replica) bool { return r.status == "quarantined" && r.message != "" })
+}
+
+// abstains reports whether a primary says that it does not vote, because its folder is old. That lasts if the folder is
+// from before its promotion to one of two primaries: it cannot know that the other one remembers every commit.
+func (db *database) abstains() bool {
+	replicas, _ := db.replicas() // none is no explanation
+	return slices.ContainsFunc(replicas, func(r replica) bool { return strings.Contains(r.message, "older copy of its data folder") })
+}
+
+func (db *database) giveUp() {
+	db.beginReplacement(time.Now())
+	db.retired.Store(true)
 }
 
 // converged returns an error unless all replicas are online, and a write becomes visible at every server.

@@ -51,6 +51,9 @@ var _ = addStep("replace-server", step{
 	run: func(w *world, a args) {
 		s := w.main
 		old := s.server(a["server"])
+		if s.bootstrap == 1 { // as the manual says, because the new server would otherwise bootstrap a second cluster
+			w.heal()
+		}
 		w.disturb()
 		successor := s.addServer(w.unique("new"), old.machine.Region)
 		successor.start()
