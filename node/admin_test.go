@@ -341,7 +341,9 @@ func TestExpiredPasswords(t *testing.T) {
 
 // A command sees what others have done before, at whatever server it is given.
 func TestCommandsFollowEachOtherOnAllServers(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestCommandsFollowEachOtherOnAllServers) {
+		return
+	}
 	var others []string
 	c := startClusterWith(t, func(i int, cfg *node.Config) {
 		if i == 2 { // far from the others

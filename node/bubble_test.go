@@ -1,11 +1,14 @@
 package node_test
 
 import (
+	"bytes"
 	"context"
 	"flag"
 	"net/http"
 	"os"
 	"os/exec"
+	"regexp"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -20,10 +23,12 @@ import (
 
 var simulate = flag.Bool("simulate", false, "run the only selected test in a bubble of this process")
 
-// The machine of the simulated test that this process runs, and the process of its clients; nil otherwise.
+// The machine of the simulated test that this process runs, the process of its clients and the links between its
+// servers; nil otherwise.
 var (
 	simulatedMachine *simhost.Machine
 	simulatedClients *simhost.Process
+	simulatedWires   *wires
 )
 
 // simulated runs a test in parallel with others, under a simulated clock and on a network in memory. Its timeouts then
@@ -33,7 +38,8 @@ var (
 //		return
 //	}
 //
-// and is called again inside the bubble. It cannot have subtests, and connects through newDriver and http.DefaultClient.
+// and is called again inside the bubble. It may be a subtest, but cannot have any. It connects through newDriver and
+// http.DefaultClient.
 // Each bubble has a process of its own, because libraries keep pools of channels and timers, which bubbles cannot share.
 func simulated(t *testing.T, test func(*testing.T)) (done bool) {
 	switch {
@@ -44,6 +50,7 @@ func simulated(t *testing.T, test func(*testing.T)) (done bool) {
 			simhost.SetDate()
 			simulatedMachine = simhost.NewLoopback()
 			simulatedClients = simulatedMachine.Start()
+			simulatedWires = &wires{cut: map[[2]string]bool{}}
 			http.DefaultClient = simulatedClients.HTTPClient()
 			t.Cleanup(func() {
 				simulatedClients.Kill()
@@ -54,22 +61,27 @@ func simulated(t *testing.T, test func(*testing.T)) (done bool) {
 		return true
 	}
 	t.Parallel()
-	child := exec.CommandContext(t.Context(), os.Args[0], "-simulate", "-test.run=^"+t.Name()+"$", "-test.v", "-test.timeout=10m")
-	child.Env = append(os.Environ(), "GOMAXPROCS=1", "GOGC=400")
-	if folder := simhost.MemoryFolder(); folder != "" {
-		child.Env = append(child.Env, "TMPDIR="+folder)
-	}
+	only := "^" + strings.ReplaceAll(regexp.QuoteMeta(t.Name()), "/", "$/^") + "$"
+	child := exec.CommandContext(t.Context(), os.Args[0], "-simulate", "-test.run="+only, "-test.v", "-test.timeout=5m")
+	child.Env = append(os.Environ(), "GOMAXPROCS=1")
 	out, err := child.CombinedOutput()
-	if t.Logf("%s", out); err != nil {
+	switch t.Logf("%s", out); {
+	case err != nil:
 		t.Error(err)
+	case bytes.Contains(out, []byte("--- SKIP: "+t.Name()+" ")):
+		t.SkipNow()
+	case !bytes.Contains(out, []byte("--- PASS: "+t.Name()+" ")):
+		t.Error("the child process has not run the test")
 	}
 	return true
 }
 
 // onTestMachine returns the configuration for the machine that the test has.
 func onTestMachine(cfg node.Config) node.Config {
+	cfg.Host = &host.Host{SharedRuntime: true}
 	if simulatedMachine != nil {
 		cfg.Host = simulatedMachine.Start().Host()
+		cfg.Host.Network = simulatedNetwork{cfg.Host.Network, cfg.Emulate}
 	}
 	return cfg
 }
@@ -87,16 +99,4 @@ func newDriver(uri string, auth neo4j.AuthToken, options ...func(*config.Config)
 		return simulatedClients.Driver(uri, auth, options...)
 	}
 	return neo4j.NewDriverWithContext(uri, auth, options...)
-}
-
-// inMemory puts the data folders where a sync costs nothing, for tests that commit thousands of times and never crash.
-func inMemory(t *testing.T) func(int, *node.Config) {
-	return func(_ int, cfg *node.Config) {
-		dir, err := os.MkdirTemp(simhost.MemoryFolder(), "graticule-test-")
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { _ = os.RemoveAll(dir) })
-		cfg.DataDir = dir
-	}
 }

@@ -22,7 +22,7 @@ func TestCasesOverBolt(t *testing.T) {
 	for name, regions := range map[string][]string{"one server": {"north"}, "reads at a secondary": {"north", "south", "west", "north", "south"}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			c := startClusterWith(t, inMemory(t), regions...)
+			c := startCluster(t, regions...)
 			leaderOf(c)
 			db := &overbolt.Database{Writer: c.driver("neo4j", c.members[0]), ImportDirs: []string{c.imports}}
 			if db.Reader = db.Writer; len(c.members) > 1 {

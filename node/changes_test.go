@@ -30,6 +30,9 @@ func (c *cluster) refusesChanges(d neo4j.DriverWithContext, query, code, gql str
 }
 
 func TestChangeProcedures(t *testing.T) {
+	if simulated(t, TestChangeProcedures) {
+		return
+	}
 	c := startCluster(t, "eu")
 	d, system := c.driver("bolt", c.members[0]), neo4j.ExecuteQueryWithDatabase("system")
 	for _, call := range []string{"current()", "earliest()", "query()", "query('x')"} {
@@ -140,6 +143,9 @@ func TestChangeProcedures(t *testing.T) {
 }
 
 func TestChangesOnEveryReplica(t *testing.T) {
+	if simulated(t, TestChangesOnEveryReplica) {
+		return
+	}
 	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.BookmarkTimeout = time.Minute }, "eu", "us", "ap", "ap")
 	var drivers []neo4j.DriverWithContext
 	for _, m := range c.members {

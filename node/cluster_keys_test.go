@@ -12,9 +12,11 @@ import (
 const builtInSecret = "graticule"
 
 func TestThePasswordGuardsAClusterWithoutSecret(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestThePasswordGuardsAClusterWithoutSecret) {
+		return
+	}
 	log := &journal{}
-	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.Secret, cfg.Logger = "", log.logger() }, "eu")
+	c := startClusterWith(t, func(_ int, cfg *node.Config) { useSecret(cfg, ""); cfg.Logger = log.logger() }, "eu")
 	if !log.has("server.cluster.secret") {
 		t.Error("a single server does not say how to set a secret")
 	}
@@ -45,9 +47,11 @@ func TestThePasswordGuardsAClusterWithoutSecret(t *testing.T) {
 
 // After each restart the secondary must take a write, which needs a connection to the primary.
 func TestSecretsAreSetAndRotatedByRollingRestarts(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestSecretsAreSetAndRotatedByRollingRestarts) {
+		return
+	}
 	const first, second = "the first secret of this cluster", "the second secret of this cluster"
-	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.Secret, cfg.NoAuth = "", true }, "eu", "eu")
+	c := startClusterWith(t, func(_ int, cfg *node.Config) { useSecret(cfg, ""); cfg.NoAuth = true }, "eu", "eu")
 	for _, step := range [][2]string{{"", first}, {first, ""}, {second, first}, {second, ""}} {
 		for _, m := range c.members {
 			m.stop()

@@ -47,6 +47,7 @@ func startClusterWith(t testing.TB, change func(i int, cfg *node.Config), region
 	c := &cluster{t: t, imports: t.TempDir()}
 	var seeds []string
 	seen := map[string]bool{}
+	identity := ownAuthority(t, time.Now().AddDate(1, 0, 0)) // deriving one from a secret is slow on purpose
 	primaries, secondaries := 0, 0
 	for i, region := range regions {
 		mode := "PRIMARY"
@@ -58,7 +59,7 @@ func startClusterWith(t testing.TB, change func(i int, cfg *node.Config), region
 		}
 		seen[region] = true
 		cfg := node.Config{
-			Name: fmt.Sprintf("%s-%d", region, i), Region: region, ModeConstraint: mode, AutoEnable: true, DataDir: t.TempDir(), Password: testPassword, User: "neo4j", Secret: t.Name(), ImportDir: c.imports, OpenStatus: true,
+			Name: fmt.Sprintf("%s-%d", region, i), Region: region, ModeConstraint: mode, AutoEnable: true, DataDir: t.TempDir(), Password: testPassword, User: "neo4j", Identity: identity, ImportDir: c.imports, OpenStatus: true,
 			Bolt: node.Address{Listen: freeport.Address(t, "tcp")}, HTTP: node.Address{Listen: freeport.Address(t, "tcp")}, Cluster: node.Address{Listen: freeport.Address(t, "udp")},
 			Logger: slog.New(slog.DiscardHandler),
 		}
@@ -78,6 +79,11 @@ func startClusterWith(t testing.TB, change func(i int, cfg *node.Config), region
 	}
 	return c
 }
+
+const testSecret = "the secret of a cluster in a test"
+
+// useSecret has a server prove itself by a secret instead of a certificate.
+func useSecret(cfg *node.Config, secret string) { cfg.Identity, cfg.Secret = node.TLSFiles{}, secret }
 
 // stop stops all at once: the last ones would look for a majority in vain.
 func (c *cluster) stop() {

@@ -408,8 +408,11 @@ func (s *shop) testPinned(t *testing.T) {
 
 // The client's region commits to its own shard, from new connections too, while it reaches no other server.
 func TestCompositeCommitsWithoutOtherRegions(t *testing.T) {
-	w := &wires{cut: map[[2]string]bool{}}
-	s := startShop(t, func(_ int, cfg *node.Config) { cfg.Cluster.Advertised = w.to(t, cfg.Cluster.Listen) })
+	if simulated(t, TestCompositeCommitsWithoutOtherRegions) {
+		return
+	}
+	w := simulatedWires
+	s := startShop(t, func(int, *node.Config) {})
 	s.admin("CREATE ALIAS shop.reference FOR DATABASE neo4j")
 	s.expect(t, s.session(neo4j.SessionConfig{}), "USE shop.reference CREATE (:Price {n: 7})", "[]",
 		eachShard+"MATCH (p:Price) RETURN p } RETURN count(p)", "[[1]]")

@@ -13,7 +13,9 @@ import (
 // another one: its transactions still see whatever was committed before them. Here
 // each server gives the address of its neighbour for its own, so that all drivers err.
 func TestWhoIsTakenForTheLeaderIsCurrent(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestWhoIsTakenForTheLeaderIsCurrent) {
+		return
+	}
 	const rtt = 200 * time.Millisecond // a follower learns of a commit half of it later
 	var bolts, clusters [3]string
 	for i := range bolts {
@@ -68,7 +70,9 @@ func TestWhoIsTakenForTheLeaderIsCurrent(t *testing.T) {
 
 // A read that says how old it may be has what was committed before that.
 func TestReadsOfLimitedAge(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestReadsOfLimitedAge) {
+		return
+	}
 	const rtt = 200 * time.Millisecond
 	var clusters [2]string
 	for i := range clusters {

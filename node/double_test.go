@@ -17,7 +17,9 @@ import (
 // A server that is started on a copy of another one's data folder ends, and clients are
 // sent to the other one as before.
 func TestACopyOfADataFolderIsShutOut(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestACopyOfADataFolderIsShutOut) {
+		return
+	}
 	c := startCluster(t, "eu", "us", "ap")
 	m := c.members[2]
 	m.stop()
@@ -29,7 +31,7 @@ func TestACopyOfADataFolderIsShutOut(t *testing.T) {
 	cfg.Bolt, cfg.HTTP, cfg.Cluster = node.Address{Listen: freeport.Address(t, "tcp")}, node.Address{Listen: freeport.Address(t, "tcp")}, node.Address{Listen: freeport.Address(t, "udp")}
 	c.start(m)
 	c.awaitReady(m)
-	double, err := node.New(cfg)
+	double, err := node.New(onTestMachine(cfg))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -118,7 +118,9 @@ func TestTransactionsThatMakeTheSameUser(t *testing.T) {
 // Many change the same role and make users, each by twos, at all servers at once:
 // nothing is lost, and nobody sees one without the other.
 func TestTransactionsOfManyAdministrators(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestTransactionsOfManyAdministrators) {
+		return
+	}
 	c := startCluster(t, "eu", "us", "ap")
 	const each = 4
 	c.run(c.driver("bolt", c.members[0]), "CREATE ROLE clerk", nil)

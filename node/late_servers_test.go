@@ -11,14 +11,16 @@ import (
 )
 
 func TestLateServersGetTheDefaultDatabase(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestLateServersGetTheDefaultDatabase) {
+		return
+	}
 	c := &cluster{t: t}
 	defer c.stop() // before the data folders are removed
 	seed := freeport.Address(t, "udp")
 	for i, mode := range []string{"PRIMARY", "SECONDARY", "PRIMARY"} {
 		m := &member{cfg: node.Config{
 			Name: fmt.Sprint("server-", i), ModeConstraint: mode, AutoEnable: true, DataDir: t.TempDir(),
-			User: "neo4j", Password: testPassword, Secret: t.Name(), Logger: slog.New(slog.DiscardHandler),
+			User: "neo4j", Password: testPassword, Secret: testSecret, Logger: slog.New(slog.DiscardHandler),
 			Seeds: []string{seed}, FoundingPrimaries: 1, DefaultPrimaries: 2, DefaultSecondaries: 1,
 			Bolt: node.Address{Listen: freeport.Address(t, "tcp")}, HTTP: node.Address{Listen: freeport.Address(t, "tcp")},
 			Cluster: node.Address{Listen: seed}, OpenStatus: true,

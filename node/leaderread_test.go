@@ -7,8 +7,6 @@ import (
 	"time"
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
-
-	"graticule/node"
 )
 
 // What a leader has shown is not confirmed once it leads no more: another one may have
@@ -59,9 +57,11 @@ func TestReadsOfALostLeaderFail(t *testing.T) {
 
 // A client that takes the first rows and discards the others has read too.
 func TestADiscardedReadOfALostLeaderFails(t *testing.T) {
-	t.Parallel()
-	w := &wires{cut: map[[2]string]bool{}}
-	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.Cluster.Advertised = w.to(t, cfg.Cluster.Listen) }, "north", "south", "west")
+	if simulated(t, TestADiscardedReadOfALostLeaderFails) {
+		return
+	}
+	w := simulatedWires
+	c := startCluster(t, "north", "south", "west")
 	d := c.driver("neo4j", c.members[0])
 	c.run(d, "UNWIND range(1, 10) AS n CREATE (:X {n: n})", nil, neo4j.ExecuteQueryWithDatabase("neo4j"))
 	for i, m := range c.members {

@@ -67,6 +67,9 @@ func TestLocksAreListed(t *testing.T) {
 
 // A commit that finds no majority is shown to wait for one.
 func TestCommitsOnTheirWayAreShown(t *testing.T) {
+	if simulated(t, TestCommitsOnTheirWayAreShown) {
+		return
+	}
 	c := startCluster(t, "north", "south", "west")
 	c.run(c.driver("neo4j", c.members[0]), "CREATE ()", nil)
 	for _, m := range c.members[1:] {

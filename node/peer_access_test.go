@@ -40,7 +40,9 @@ func newTestPeer(t *testing.T, id, secret string, to *member) *testPeer {
 	if err != nil {
 		t.Fatal(err)
 	}
-	e, err := transport.Listen(transport.Config{Server: id, Listen: "127.0.0.1:0", Identity: identity})
+	cfg := transport.Config{Server: id, Listen: freeport.Address(t, "udp"), Identity: identity}
+	cfg.Host = onTestMachine(node.Config{}).Host
+	e, err := transport.Listen(cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -79,9 +81,11 @@ func registration(id, state string) catalog.Command {
 }
 
 func TestEveryPeerOperationWithEveryCaller(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestEveryPeerOperationWithEveryCaller) {
+		return
+	}
 	// The peers do not gossip, so they count as servers of format level 1.
-	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.MaxFormatLevel = 1 }, "eu")
+	c := startClusterWith(t, func(_ int, cfg *node.Config) { useSecret(cfg, testSecret); cfg.MaxFormatLevel = 1 }, "eu")
 	server := c.members[0]
 	admin := c.driver("bolt", server)
 	peers := map[string]*testPeer{

@@ -21,7 +21,9 @@ func (o operator) write(d neo4j.DriverWithContext) bool {
 }
 
 func TestAReturningPrimaryCommitsNothingToAReplacedDatabase(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestAReturningPrimaryCommitsNothingToAReplacedDatabase) {
+		return
+	}
 	o := startOperated(t, 0, "eu", "us", "ap")
 	lost := o.members[2]
 	o.do("CREATE DATABASE orders TOPOLOGY 1 PRIMARY OPTIONS {allowedRegions: ['ap']} WAIT")
@@ -74,7 +76,9 @@ func TestARecreateKeepsWhatWasCommittedAfterItsHoldEnded(t *testing.T) {
 }
 
 func TestAWriteAfterAReplacementGoesToTheNewDatabase(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestAWriteAfterAReplacementGoesToTheNewDatabase) {
+		return
+	}
 	var far string // it follows system from a distance, so its catalog is behind when the command has committed
 	c := startClusterWith(t, func(i int, cfg *node.Config) {
 		if cfg.ModeConstraint = "NONE"; i == 0 {

@@ -9,6 +9,9 @@ import (
 
 // Equal volumes fill together. Writes are then refused with a certain outcome, and what frees space still commits.
 func TestFullPrimariesCanBeFreed(t *testing.T) {
+	if simulated(t, TestFullPrimariesCanBeFreed) {
+		return
+	}
 	c := startCluster(t, "north", "south", "west")
 	c.run(c.driver("neo4j", c.members[0]), "UNWIND range(1, 10) AS i CREATE (:Junk {i: i, text: 'x'})", nil)
 	for _, m := range c.members {

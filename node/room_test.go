@@ -58,6 +58,9 @@ const diskFull = "Neo.DatabaseError.Transaction.TransactionLogError"
 // program takes the rest; it answers reads, survives a restart without room, and
 // takes writes again, with everything acknowledged.
 func TestAFullDiskRefusesWritesAndNothingElse(t *testing.T) {
+	if simulated(t, TestAFullDiskRefusesWritesAndNothingElse) {
+		return
+	}
 	disk := smallVolume(t, 112<<20)
 	c := startClusterWith(t, func(_ int, cfg *node.Config) {
 		cfg.DataDir, cfg.Disk = filepath.Join(disk, "data"), smallDisk
@@ -131,6 +134,9 @@ func TestAFullDiskRefusesWritesAndNothingElse(t *testing.T) {
 
 // In a cluster a leader without room makes way for one that has room, under load.
 func TestALeaderWithAFullDiskMakesWay(t *testing.T) {
+	if simulated(t, TestALeaderWithAFullDiskMakesWay) {
+		return
+	}
 	disk := smallVolume(t, 160<<20)
 	c := startClusterWith(t, func(i int, cfg *node.Config) {
 		cfg.Disk = smallDisk
@@ -192,7 +198,9 @@ func TestALeaderWithAFullDiskMakesWay(t *testing.T) {
 
 // A replica on a full disk gets no newer snapshot, so to run a transaction again there is of no use.
 func TestAConflictOnAFullDiskGoesElsewhere(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestAConflictOnAFullDiskGoesElsewhere) {
+		return
+	}
 	disk := smallVolume(t, 160<<20)
 	c := startClusterWith(t, func(i int, cfg *node.Config) {
 		if i == 1 {

@@ -55,7 +55,7 @@ func (j *journal) lines() []string {
 func (j *journal) logger() *slog.Logger { return slog.New(slog.NewTextHandler(j, nil)) }
 
 // ownAuthority makes the files of a server whose authority is its own.
-func ownAuthority(t *testing.T, until time.Time) node.TLSFiles {
+func ownAuthority(t testing.TB, until time.Time) node.TLSFiles {
 	t.Helper()
 	pub, key, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {
@@ -88,7 +88,7 @@ func ownAuthority(t *testing.T, until time.Time) node.TLSFiles {
 // stranger is the configuration of a server that wants to join c.
 func (c *cluster) stranger(name string, log *journal) node.Config {
 	return node.Config{
-		Name: name, Region: "nowhere", DataDir: c.t.TempDir(), Password: testPassword, User: "neo4j", Secret: c.t.Name(), FoundingPrimaries: 3,
+		Name: name, Region: "nowhere", DataDir: c.t.TempDir(), Password: testPassword, User: "neo4j", Secret: testSecret, FoundingPrimaries: 3,
 		Bolt: node.Address{Listen: freeport.Address(c.t, "tcp")}, HTTP: node.Address{Listen: freeport.Address(c.t, "tcp")}, Cluster: node.Address{Listen: freeport.Address(c.t, "udp")},
 		Seeds: c.members[0].cfg.Seeds, Logger: log.logger(),
 	}
@@ -99,7 +99,7 @@ func (c *cluster) stranger(name string, log *journal) node.Config {
 func TestStrangersAtTheClusterPort(t *testing.T) {
 	t.Parallel()
 	log := &journal{}
-	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.Logger = log.logger() }, "eu", "us", "ap")
+	c := startClusterWith(t, func(_ int, cfg *node.Config) { useSecret(cfg, testSecret); cfg.Logger = log.logger() }, "eu", "us", "ap")
 	d := c.driver("neo4j", c.members[0])
 	servers := func() string {
 		return fmt.Sprint(c.run(d, "SHOW SERVERS YIELD serverId, name, address, state, health ORDER BY name", nil, neo4j.ExecuteQueryWithDatabase("system")))

@@ -13,7 +13,9 @@ import (
 // With these round trips the farther follower of any leader acknowledges a write before the leader has committed it.
 // An update does not wait for such writes, so one that ends without writing has to run again.
 func TestUpdatesWithoutWritesSeeEarlyCommits(t *testing.T) {
-	t.Parallel()
+	if simulated(t, TestUpdatesWithoutWritesSeeEarlyCommits) {
+		return
+	}
 	addresses := []string{freeport.Address(t, "udp"), freeport.Address(t, "udp"), freeport.Address(t, "udp")}
 	rtt := map[int]time.Duration{0 + 1: 100 * time.Millisecond, 0 + 2: 136 * time.Millisecond, 1 + 2: 184 * time.Millisecond}
 	c := startClusterWith(t, func(i int, cfg *node.Config) {

@@ -14,8 +14,10 @@ import (
 )
 
 func TestAServerWithoutAReplicaIsNotFed(t *testing.T) {
-	t.Parallel()
-	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.MaxFormatLevel = 1 }, "eu")
+	if simulated(t, TestAServerWithoutAReplicaIsNotFed) {
+		return
+	}
+	c := startClusterWith(t, func(_ int, cfg *node.Config) { useSecret(cfg, testSecret); cfg.MaxFormatLevel = 1 }, "eu")
 	p := newTestPeer(t, "enabled", c.members[0].cfg.Secret, c.members[0])
 	if cmd := registration(p.id, "Free"); !p.call("change", cmd.Encode()) {
 		t.Fatal("the server cannot register")

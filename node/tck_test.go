@@ -28,7 +28,7 @@ func TestOpenCypherScenariosOverBolt(t *testing.T) {
 	for name, regions := range map[string][]string{"one server": {"north"}, "reads at a secondary": {"north", "south", "west", "north", "south"}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			c := startClusterWith(t, inMemory(t), regions...)
+			c := startCluster(t, regions...)
 			leaderOf(c)
 			db := boltDatabase{&overbolt.Database{Writer: c.driver("neo4j", c.members[0]), Reader: c.driver("bolt", c.members[len(c.members)-1])}}
 			passed, own := 0, 0

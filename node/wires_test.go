@@ -2,7 +2,6 @@ package node_test
 
 import (
 	"io"
-	"net"
 	"net/http"
 	"slices"
 	"strings"
@@ -11,63 +10,12 @@ import (
 	"time"
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
-
-	"graticule/node"
 )
 
-// wires are the ways between servers, which can be cut one by one. Each server is
-// reached through a socket that passes packets on to its own.
+// wires are the ways between servers, which can be cut one by one in a bubble.
 type wires struct {
 	mu  sync.Mutex
 	cut map[[2]string]bool // by the addresses on which two servers listen: from the first to the second
-}
-
-// to gives the address of a new way to the server that listens at an address.
-func (w *wires) to(t testing.TB, listen string) string {
-	door, err := net.ListenPacket("udp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { door.Close() })
-	go w.carry(door, listen)
-	return door.LocalAddr().String()
-}
-
-// carry passes packets to a server, and its answers back, until the door is closed.
-func (w *wires) carry(door net.PacketConn, listen string) {
-	ways := map[string]net.Conn{}
-	buf := make([]byte, 1<<16)
-	for {
-		n, from, err := door.ReadFrom(buf)
-		if err != nil {
-			break
-		}
-		way := ways[from.String()]
-		if way == nil {
-			if way, err = net.Dial("udp", listen); err != nil {
-				break
-			}
-			ways[from.String()] = way
-			go func() {
-				buf := make([]byte, 1<<16)
-				for {
-					n, err := way.Read(buf)
-					if err != nil {
-						return
-					}
-					if w.whole(listen, from.String()) {
-						_, _ = door.WriteTo(buf[:n], from)
-					}
-				}
-			}()
-		}
-		if w.whole(from.String(), listen) {
-			_, _ = way.Write(buf[:n])
-		}
-	}
-	for _, way := range ways {
-		way.Close()
-	}
 }
 
 func (w *wires) whole(from, to string) bool {
@@ -92,14 +40,11 @@ func (w *wires) setFrom(a, b *member, cut bool) {
 // A server that does not reach the leader, which all others do, sends drivers there
 // nevertheless, also those that would write through it.
 func TestTablesNameALeaderThatOnlyOthersReach(t *testing.T) {
-	t.Parallel()
-	w := &wires{cut: map[[2]string]bool{}}
-	c := startClusterWith(t, func(_ int, cfg *node.Config) {
-		cfg.Cluster.Advertised = w.to(t, cfg.Cluster.Listen)
-		// After the cut the leader's lease rests on one follower, and with the timeouts of a LAN a stall of 375 ms ends
-		// it. A long way to an address that nobody uses gives Raft its longest timeouts, and delays no packet.
-		cfg.Emulate = []node.PeerDelay{{Addr: "127.0.0.1:1", RTT: 750 * time.Millisecond}}
-	}, "north", "south", "west")
+	if simulated(t, TestTablesNameALeaderThatOnlyOthersReach) {
+		return
+	}
+	w := simulatedWires
+	c := startCluster(t, "north", "south", "west")
 	name := leaderOf(c)
 	var leader, other *member
 	for _, m := range c.members {
@@ -131,9 +76,11 @@ func TestTablesNameALeaderThatOnlyOthersReach(t *testing.T) {
 
 // A server that reaches nobody refuses writes soon, so that clients look elsewhere.
 func TestAServerThatIsCutOffRefusesWritesSoon(t *testing.T) {
-	t.Parallel()
-	w := &wires{cut: map[[2]string]bool{}}
-	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.Cluster.Advertised = w.to(t, cfg.Cluster.Listen) }, "north", "south", "west")
+	if simulated(t, TestAServerThatIsCutOffRefusesWritesSoon) {
+		return
+	}
+	w := simulatedWires
+	c := startCluster(t, "north", "south", "west")
 	name := leaderOf(c)
 	other := c.members[slices.IndexFunc(c.members, func(m *member) bool { return m.cfg.Name != name })]
 	d := c.driver("bolt", other)
@@ -181,10 +128,9 @@ func TestACommitOnItsWayToALostLeaderIsSettledElsewhere(t *testing.T) {
 			w.set(own, third, true)
 		}, "Neo.DatabaseError.Transaction.TransactionCommitFailed"},
 	} {
-		t.Run(c.name, func(t *testing.T) {
-			t.Parallel()
-			w := &wires{cut: map[[2]string]bool{}}
-			cl := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.Cluster.Advertised = w.to(t, cfg.Cluster.Listen) }, "north", "south", "west", "west")
+		test := func(t *testing.T) {
+			w := simulatedWires
+			cl := startCluster(t, "north", "south", "west", "west")
 			name, neighbour := leaderOf(cl), cl.members[3]
 			var leader *member
 			var others []*member
@@ -210,6 +156,7 @@ func TestACommitOnItsWayToALostLeaderIsSettledElsewhere(t *testing.T) {
 			if sent := cl.run(cl.driver("bolt", leader), "MATCH (n:Sent) RETURN count(n)", nil)[0][0]; c.code == "<nil>" && sent != int64(1) || strings.HasSuffix(c.code, "LeaderSwitch") && sent != int64(0) {
 				t.Errorf("the leader has it %v times", sent)
 			}
-		})
+		}
+		t.Run(c.name, func(t *testing.T) { simulated(t, test) })
 	}
 }
