@@ -6,8 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"runtime/debug"
 	"maps"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
@@ -48,15 +48,6 @@ func (e *Engine) Stepwise() { e.lib.Stepwise = true }
 
 // WithoutPasses leaves the named optional passes of the planner out from now on, for tests.
 func (e *Engine) WithoutPasses(names ...string) { e.lib.Without = names }
-
-// builtins have no state and are never changed, so all engines share them.
-var builtins = sync.OnceValues(func() (map[string]*fn.Function, exec.Procedures) {
-	functions := fn.Builtins()
-	for _, f := range apoc.Functions() {
-		functions[lowerASCII(f.Name)] = f
-	}
-	return functions, builtinProcedures()
-})
 
 // New makes an engine with the built-in functions and procedures, and more of
 // the latter by lower-case name.

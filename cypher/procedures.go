@@ -2,11 +2,22 @@ package cypher
 
 import (
 	"slices"
+	"sync"
 
 	"graticule/cypher/apoc"
 	"graticule/cypher/exec"
+	"graticule/cypher/fn"
 	"graticule/graph"
 )
+
+// builtins are safe for concurrent use and never changed, so all engines share them.
+var builtins = sync.OnceValues(func() (map[string]*fn.Function, exec.Procedures) {
+	functions := fn.Builtins()
+	for _, f := range apoc.Functions() {
+		functions[lowerASCII(f.Name)] = f
+	}
+	return functions, builtinProcedures()
+})
 
 // builtinProcedures are those that need nothing but the graph.
 func builtinProcedures() exec.Procedures {
