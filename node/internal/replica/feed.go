@@ -183,25 +183,26 @@ func (d *Replica) reviewFeed(ctx context.Context, def *catalog.Database, source 
 	}
 }
 
-// probeAfterElections ends a feed whose source does not answer when a new leader has announced itself. An election is
-// the first sign that the source has died, seconds before the feed's own timeout.
+// probeAfterElections ends a feed whose source does not answer when this server learns of another leader. An election
+// is the first sign that the source has died, seconds before the feed's own timeout.
 func (d *Replica) probeAfterElections(ctx context.Context, c *local.Feed) {
-	for {
+	for news, leader := d.leaderNews(), d.leaderHere(); ; {
 		select {
 		case <-c.Done():
 			return
 		case <-ctx.Done():
 			return
-		case <-d.leaderNews():
+		case <-news:
 		}
-		if l := d.learned.Load(); l == nil || !l.sure || l.id == c.Server || d.Copying().Active { // a copy delays answers
+		before := leader
+		news, leader = d.leaderNews(), d.leaderHere()                                     // "" if a failed call has already made this server forget it
+		if leader == c.Server || leader != "" && leader == before || d.Copying().Active { // a copy delays answers
 			continue
 		}
 		rtt, _ := d.n.Members.Topology().RTT(d.n.ID, c.Server)
 		probe, cancel := context.WithTimeout(ctx, leadsTimeout+2*rtt)
-		var leader string
-		err := d.n.Peers.Call(probe, c.Server, peer.Request{Op: "leader", Database: d.Def.ID}, &leader)
-		if cancel(); errors.Is(err, failure.ErrNoAnswer) {
+		err := d.n.Peers.Call(probe, c.Server, peer.Request{Op: "leader", Database: d.Def.ID}, new(string))
+		if cancel(); errors.Is(err, failure.ErrNoAnswer) && !d.Copying().Active {
 			_ = c.Close() // it is given up
 			return
 		}
