@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"graticule/cypher"
+	"graticule/internal/testing/worktime"
 )
 
 // A long statement takes time by its length, not by its square: nothing ends a
@@ -21,9 +22,9 @@ func TestLongStatementsCompileSoon(t *testing.T) {
 		{"MATCH (a:A", "|A", ") RETURN a"},
 		{"WITH {a: 1} AS a RETURN a", ".a", ""}, // too deep
 	} {
-		began := time.Now()
+		began := worktime.Start()
 		_, err := cypher.New(nil).Prepare(x.begin+strings.Repeat(x.term, terms)+x.end, 5)
-		if took := time.Since(began); took > soon {
+		if took := began.Elapsed(); took > soon {
 			t.Errorf("%s%s… takes %v (%v)", x.begin, x.term, took, err)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"graticule/cypher/exec"
 	"graticule/internal/spill"
 	"graticule/internal/testing/testseed"
+	"graticule/internal/testing/worktime"
 )
 
 // several are workers that help every statement that can be helped.
@@ -111,10 +112,10 @@ func TestHelpersEndWithTheirStatement(t *testing.T) {
 	d.Workers = several()
 	ended := errors.New("ended by the test")
 	ctx, cancel := context.WithCancelCause(context.Background())
-	var at time.Time
-	time.AfterFunc(200*time.Millisecond, func() { at = time.Now(); cancel(ended) })
+	var at worktime.Stopwatch
+	time.AfterFunc(200*time.Millisecond, func() { at = worktime.Start(); cancel(ended) })
 	_, err := d.Run(ctx, "MATCH (a:D), (b:D), (c:D), (e:D) WHERE a.i + b.i + c.i + e.i < 0 RETURN a.i AS k, count(*) AS c", nil)
-	if late := time.Since(at); !errors.Is(err, ended) || late > terminateMax {
+	if late := at.Elapsed(); !errors.Is(err, ended) || late > terminateMax {
 		t.Errorf("it ended with %v after %v", err, late)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"graticule/graphstore"
 	"graticule/internal/testing/cases"
 	"graticule/internal/testing/testseed"
+	"graticule/internal/testing/worktime"
 	"graticule/status"
 )
 
@@ -97,11 +98,11 @@ func FuzzPrepare(f *testing.F) {
 	f.Fuzz(func(t *testing.T, q string) {
 		hang := time.AfterFunc(10*prepareMax, func() { panic(fmt.Sprintf("hang: %q", q)) })
 		defer hang.Stop()
-		began := time.Now()
+		began := worktime.Start()
 		if _, err := c.run(q); err != nil {
 			t.Fatal(err)
 		}
-		if took := time.Since(began); took > prepareMax {
+		if took := began.Elapsed(); took > prepareMax {
 			t.Fatalf("took %v", took)
 		}
 	})
@@ -198,9 +199,9 @@ var slowOnce = []string{
 func TestTextsAreCompiledInTime(t *testing.T) {
 	engine := cypher.New(nil)
 	for _, q := range slowOnce {
-		began := time.Now()
+		began := worktime.Start()
 		_, err := engine.Prepare(q, 5)
-		if took := time.Since(began); took > time.Second {
+		if took := began.Elapsed(); took > time.Second {
 			t.Errorf("%.60s…: %v (%v)", q, took, err)
 		}
 	}

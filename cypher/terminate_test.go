@@ -11,6 +11,7 @@ import (
 
 	"graticule/internal/spill"
 	"graticule/internal/testing/endless"
+	"graticule/internal/testing/worktime"
 )
 
 // terminateMax is how long a statement may go on after it was ended, on a machine
@@ -36,15 +37,15 @@ func TestTerminatedStatementsEnd(t *testing.T) {
 	for name, query := range endless.Statements(t, d.ImportDir) {
 		t.Run(name, func(t *testing.T) {
 			ctx, cancel := context.WithCancelCause(context.Background())
-			var at time.Time
-			timer := time.AfterFunc(400*time.Millisecond, func() { at = time.Now(); cancel(ended) })
+			var at worktime.Stopwatch
+			timer := time.AfterFunc(400*time.Millisecond, func() { at = worktime.Start(); cancel(ended) })
 			_, err := d.Run(ctx, query, nil)
 			if timer.Stop() {
 				cancel(nil)
 				t.Fatalf("it came to an end by itself: %v", err)
 			}
 			<-ctx.Done()
-			late := time.Since(at)
+			late := at.Elapsed()
 			if !errors.Is(err, ended) && !strings.Contains(fmt.Sprint(err), ended.Error()) {
 				t.Errorf("it ended with %v", err)
 			}

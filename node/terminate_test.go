@@ -12,6 +12,7 @@ import (
 
 	"graticule/internal/boltclient"
 	"graticule/internal/testing/endless"
+	"graticule/internal/testing/worktime"
 )
 
 // goesOnMax is how long a statement may go on after its client, or somebody else,
@@ -103,7 +104,7 @@ func (c *cluster) ends(t *testing.T, d neo4j.DriverWithContext, query, way strin
 	if way != byTimeout {
 		c.awaits(d, s)
 	}
-	ended, want := time.Now(), ""
+	ended, want := worktime.Start(), ""
 	switch way {
 	case byTerminate:
 		want = "Neo.ClientError.Transaction.Terminated"
@@ -118,7 +119,7 @@ func (c *cluster) ends(t *testing.T, d neo4j.DriverWithContext, query, way strin
 		for len(c.shown(d, query)) > 0 {
 		}
 	case byTimeout:
-		ended, want = s.began.Add(access.Timeout), "Neo.ClientError.Transaction.TransactionTimedOutClientConfiguration"
+		ended, want = s.began, "Neo.ClientError.Transaction.TransactionTimedOutClientConfiguration"
 	}
 	err := <-s.outcome
 	if way == byTimeout && query == everyWay["lock"] && !strings.Contains(fmt.Sprint(err), want) { // it had begun to wait
@@ -127,7 +128,7 @@ func (c *cluster) ends(t *testing.T, d neo4j.DriverWithContext, query, way strin
 	if want != "" && (err == nil || !strings.Contains(err.Error(), want)) {
 		t.Errorf("it ended with %v, want %s", err, want)
 	}
-	return time.Since(ended)
+	return max(0, ended.Elapsed()-access.Timeout)
 }
 
 // A statement whose client does not read its rows ends, too. The client finds the rows
@@ -152,11 +153,11 @@ func TestAStatementEndsThoughNobodyReads(t *testing.T) {
 			}
 		}
 	}
-	began := time.Now()
+	began := worktime.Start()
 	c.run(d, "TERMINATE TRANSACTIONS $id", map[string]any{"id": id})
 	for len(c.shown(d, everyRow)) > 0 {
 	}
-	if late := time.Since(began); late > goesOnMax {
+	if late := began.Elapsed(); late > goesOnMax {
 		t.Errorf("it went on for %v", late)
 	}
 	if rows, err := conn.Receive(); rows == 0 || err == nil || !strings.Contains(err.Error(), "Transaction.Terminated") {
@@ -177,10 +178,10 @@ func TestAnEndedStatementLeavesItsBatch(t *testing.T) {
 		c.awaits(d, waiting[i])
 	}
 	for _, at := range []int{0, 3, 2, 1} { // the first held the lane alone, the others run as one batch since
-		began := time.Now()
+		began := worktime.Start()
 		c.run(d, "TERMINATE TRANSACTIONS $id", map[string]any{"id": waiting[at].id})
 		err := <-waiting[at].outcome
-		if late := time.Since(began); late > goesOnMax || err == nil || !strings.Contains(err.Error(), "Transaction.Terminated") {
+		if late := began.Elapsed(); late > goesOnMax || err == nil || !strings.Contains(err.Error(), "Transaction.Terminated") {
 			t.Errorf("statement %d ended after %v with %v", at, late, err)
 		}
 	}
@@ -240,7 +241,7 @@ type started struct {
 	conn    *boltclient.Conn
 	query   string
 	id      string // of its transaction, known once awaited
-	began   time.Time
+	began   worktime.Stopwatch
 	outcome chan error
 }
 
@@ -261,7 +262,7 @@ func (c *cluster) starts(a boltclient.Access, query string) *started {
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	s := &started{conn: c.dial(), query: query, began: time.Now(), outcome: make(chan error, 1)}
+	s := &started{conn: c.dial(), query: query, began: worktime.Start(), outcome: make(chan error, 1)}
 	go func() {
 		_, err := s.conn.Do(statement)
 		s.outcome <- err
