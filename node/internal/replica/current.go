@@ -33,15 +33,7 @@ func (d *Replica) askCurrent(ctx context.Context) (index uint64, err error) {
 	if d.LeadsHere() {
 		return d.currentHere(ctx)
 	}
-	leader := d.n.LeaderOf(ctx, d.Placement())
-	if leader == "" || leader == d.n.ID {
-		return 0, failure.ErrNoLeader
-	}
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	defer d.WhileLeads(leader, cancel)()
-	err = d.n.Peers.Call(ctx, leader, peer.Request{Op: "current", Database: d.Def.ID}, &index)
-	d.heard(leader, err)
+	err = d.callLeader(ctx, peer.Request{Op: "current", Database: d.Def.ID}, &index)
 	return index, err
 }
 

@@ -317,11 +317,7 @@ func (d *Replica) leaseOnce(ctx context.Context, size []byte) (lease graphstore.
 	if d.Group != nil && d.Group.IsLeader() {
 		return d.leaseHere(ctx, size)
 	}
-	leader := d.n.LeaderOf(ctx, d.Placement())
-	if leader == "" {
-		return lease, commit.ErrNotLeader
-	}
-	err = d.n.Peers.Call(ctx, leader, peer.Request{Op: "lease", Database: d.Def.ID, Payload: size}, &lease)
+	err = d.callLeader(ctx, peer.Request{Op: "lease", Database: d.Def.ID, Payload: size}, &lease)
 	return lease, err
 }
 

@@ -195,7 +195,8 @@ func (d *Replica) probeAfterElections(ctx context.Context, c *local.Feed) {
 		case <-news:
 		}
 		before := leader
-		news, leader = d.leaderNews(), d.leaderHere()                                     // "" if a failed call has already made this server forget it
+		// The leader is "" if a failed call has already made this server forget it.
+		news, leader = d.leaderNews(), d.leaderHere()
 		if leader == c.Server || leader != "" && leader == before || d.Copying().Active { // a copy delays answers
 			continue
 		}

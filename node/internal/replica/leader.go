@@ -78,6 +78,23 @@ func (d *Replica) WhileLeads(leader string, cancel func()) (stop func()) {
 	return func() { close(done) }
 }
 
+// callLeader calls the leader on another server, and gives up as soon as its successor is known. The request must be safe
+// to repeat.
+func (d *Replica) callLeader(ctx context.Context, req peer.Request, out any) error {
+	leader := d.n.LeaderOf(ctx, d.Placement())
+	if leader == "" || leader == d.n.ID {
+		return failure.ErrNoLeader
+	}
+	call, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer d.WhileLeads(leader, cancel)()
+	err := d.n.Peers.Call(call, leader, req, out)
+	if ctx.Err() == nil { // a caller that gave up says nothing about the leader
+		d.heard(leader, err)
+	}
+	return err
+}
+
 func (d *Replica) forgetLeader() { d.learned.Store(nil) }
 
 // suspect notes that a server did not answer as leader.
