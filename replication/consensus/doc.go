@@ -29,7 +29,8 @@
 // 695); a hung disk ends the process (LogDB's watchdog; 503, 666); the state
 // machine is its own snapshot at start (NoSnapshotRestoreOnStart), and entries it
 // has applied already are skipped by index; a new leader is ready only after a
-// barrier of its own term was applied.
+// barrier of its own term was applied; a member that has missed a change of the voters
+// still votes for the new ones (newvoter.go).
 //
 // Goroutines: raft's own; of each Group one leader watcher, one compactor, one that waits for the
 // answers to proposals while there are any, one for each incoming connection, and one

@@ -206,6 +206,7 @@ func Open(cfg Config) (_ *Group, err error) {
 			g.installer.sawAppend(q)
 			log.skipCompacted(q)
 		}
+		defer admitNewVoter(g.elector.raft.Load(), m) // last: the elector needs the true id
 		return g.elector.admit(m)
 	}
 	g.wire.amend = func(m raft.RPC, answer raft.RPCResponse) {
