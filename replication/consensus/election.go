@@ -5,7 +5,6 @@ import (
 	"hash/fnv"
 	"io"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -31,7 +30,8 @@ const heldLook = 5 * time.Millisecond
 //     whole election timeout before it asks again.
 //   - Of two candidates with the same log, the one with the lower id does not
 //     answer the other's pre-vote while its own is out, so that they do not both
-//     vote for themselves and both lose.
+//     vote for themselves and both lose. Its own is out for half a timeout at most:
+//     it may be unable to win, and the other's must be answered within its round.
 type elector struct {
 	messenger
 	heartbeats *Heartbeats // nil where each group sends its own
@@ -50,7 +50,12 @@ type elector struct {
 	yieldsUntil atomic.Pointer[time.Time] // see BootstrapLedBy
 
 	mu   sync.Mutex
-	mine map[raft.ServerID]raft.RequestPreVoteRequest // the last one this member sent to each
+	mine map[raft.ServerID]sentPreVote // the last one this member sent to each
+}
+
+type sentPreVote struct {
+	raft.RequestPreVoteRequest
+	at time.Time
 }
 
 // messenger is what raft wants of a transport.
@@ -64,7 +69,7 @@ func newElector(m messenger, cfg Config) *elector {
 	e := &elector{messenger: m, heartbeats: cfg.Heartbeats, group: cfg.Group, self: cfg.Server, lease: leaseOf(cfg.RTT), done: make(chan struct{})}
 	e.rtt.Store(int64(cfg.RTT))
 	e.abstain, e.rest = cfg.Abstain, &rest{end: func() {}}
-	e.urgent, e.mine = cfg.Urgent, map[raft.ServerID]raft.RequestPreVoteRequest{}
+	e.urgent, e.mine = cfg.Urgent, map[raft.ServerID]sentPreVote{}
 	return e
 }
 
@@ -96,7 +101,7 @@ func (e *elector) RequestPreVote(id raft.ServerID, target raft.ServerAddress, q 
 
 func (e *elector) askPreVote(id raft.ServerID, target raft.ServerAddress, q *raft.RequestPreVoteRequest, answer *raft.RequestPreVoteResponse) error {
 	e.mu.Lock()
-	e.mine[id] = *q
+	e.mine[id] = sentPreVote{*q, time.Now()}
 	e.mu.Unlock()
 	return e.messenger.RequestPreVote(id, target, q, answer)
 }
@@ -146,7 +151,8 @@ func (e *elector) untimely(r *raft.Raft, q *raft.RequestPreVoteRequest, contact 
 		e.mu.Lock()
 		defer e.mu.Unlock()
 		mine := e.mine[raft.ServerID(q.ID)]
-		return mine.Term == q.Term && mine.LastLogTerm == q.LastLogTerm && mine.LastLogIndex == q.LastLogIndex && strings.Compare(e.self, string(q.ID)) < 0
+		tied := mine.Term == q.Term && mine.LastLogTerm == q.LastLogTerm && mine.LastLogIndex == q.LastLogIndex
+		return tied && e.self < string(q.ID) && time.Since(mine.at) < heartbeatTimeout(e.distance())/2
 	}
 	return false
 }

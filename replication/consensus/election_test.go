@@ -346,3 +346,32 @@ func TestNewGroupsElectAtOnce(t *testing.T) {
 		})
 	}
 }
+
+// A candidate that goes first and cannot win does not keep the others from winning.
+func TestACandidateWithoutAMajorityHoldsNobodyBack(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		members := []string{"a", "b", "c", "d", "e"}
+		w := newWorld(t, members, slices.Repeat([]time.Duration{75 * time.Millisecond}, 10)...)
+		defer w.end()
+		for range 5 {
+			lost, _ := w.leader("")
+			time.Sleep(2 * time.Second) // simulated; all have the same log
+			// Only the last of three reaches both others.
+			rest := slices.DeleteFunc(slices.Clone(members), func(s string) bool { return s == lost })
+			cuts := []string{lost, rest[3], rest[0] + ">" + rest[1], rest[1] + ">" + rest[0]}
+			for _, s := range cuts {
+				w.sever(s)
+			}
+			began := time.Now()
+			w.leader(lost)
+			if took := time.Since(began); took > 3*time.Second {
+				t.Errorf("the election took %v", took)
+			}
+			for _, s := range cuts {
+				w.join(s)
+			}
+			time.Sleep(5 * time.Second)
+		}
+		time.Sleep(time.Minute) // until every deadline has passed
+	})
+}
