@@ -2,6 +2,7 @@ package admin
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -91,10 +92,17 @@ func (a *administration) electable(d *catalog.Database) bool {
 // checkSystemQuorum returns once the system database does without a server, whose process may be stopped as soon as it is
 // dropped. If that takes a change of voters, it waits for the leader to make it.
 func (a *administration) checkSystemQuorum(srv *catalog.Server) error {
+	applied := a.n.Catalog.Applied().Index
 	for until := time.Now().Add(handoverPatience); ; {
 		var pending bool
 		err := a.patiently(func(answers statuses) (err error) {
-			pending, err = a.systemNeeds(srv, answers)
+			// A voter whose disk hangs still answers, but acknowledges nothing.
+			current := maps.Clone(answers)
+			maps.DeleteFunc(current, func(_ string, s map[string]replica.Status) bool {
+				return s[local.SystemGroup].Applied < applied
+			})
+			pending, err = a.systemNeeds(srv, current)
+			pending = pending || err != nil && len(current) < len(answers)
 			return err
 		})
 		if !pending || time.Now().After(until) || !local.Sleep(a.ctx, local.DutyInterval) {
