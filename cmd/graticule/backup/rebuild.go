@@ -29,7 +29,8 @@ type source struct {
 type seed struct {
 	location string
 	archive  bool
-	doubt    error // why it may not be the newest backup
+	taken    time.Time // of a backup
+	doubt    error     // why it may not be the newest backup
 }
 
 func (o *restoreOptions) backedUpCluster(ctx context.Context) (*source, error) {
@@ -75,7 +76,7 @@ func (o *restoreOptions) newestBackups(ctx context.Context) (map[string]seed, er
 		if _, found := newest[f.database]; found || o.until != "" && f.named.After(o.point.Time) {
 			continue
 		}
-		s := seed{location: folder.Locate(f.name)}
+		s := seed{location: folder.Locate(f.name), taken: f.taken}
 		other := func(g file) bool { return g.database == f.database && g.name != f.name }
 		if o.until == "" && time.Until(f.taken) > clockSlack && slices.ContainsFunc(files, other) {
 			s.doubt = fmt.Errorf("%s is dated in the future, so it may not be the newest backup: "+
@@ -105,10 +106,10 @@ func (o *restoreOptions) archivedCluster(ctx context.Context, a *archive.Archive
 	}
 	for _, d := range from.system.Databases {
 		uri, why := cmp.Or(d.Standby.PullURI, d.Archive.URI), "it was not archived"
-		if uri != "" {
-			why = o.checkArchive(ctx, d, uri)
-		}
 		file, backedUp := from.seeds[d.Name]
+		if uri != "" {
+			why = o.checkArchive(ctx, d, uri, file)
+		}
 		switch {
 		case why == "":
 			from.seeds[d.Name] = seed{location: uri, archive: true}
@@ -127,27 +128,50 @@ func (o *restoreOptions) archivedCluster(ctx context.Context, a *archive.Archive
 // ofAnotherHistory reports whether a backup is known to be of an earlier database with this name. One that cannot be
 // read from here is left to the servers.
 func (o *restoreOptions) ofAnotherHistory(ctx context.Context, d export.Database, location string) bool {
+	meta, err := o.readMeta(ctx, location)
+	return err == nil && d.ID != "" && d.ID != meta.ID
+}
+
+func (o *restoreOptions) readMeta(ctx context.Context, location string) (backup.Meta, error) {
 	file, err := objectstore.Open(ctx, location)
 	if err != nil {
-		return false
+		return backup.Meta{}, err
 	}
 	defer func() { _ = file.Close() }()
 	plain, err := o.keys.Decrypt(file)
 	if err != nil {
-		return false
+		return backup.Meta{}, err
 	}
-	meta, err := backup.ReadMeta(plain)
-	return err == nil && d.ID != "" && d.ID != meta.ID
+	return backup.ReadMeta(plain)
 }
 
-// checkArchive returns notCurrent for the archive at a URI. One that cannot be read from here is left to the servers.
-func (o *restoreOptions) checkArchive(ctx context.Context, d export.Database, uri string) string {
+// checkArchive says why the archive at a URI is not the seed of a database, or "". One that cannot be read from here is
+// left to the servers.
+func (o *restoreOptions) checkArchive(ctx context.Context, d export.Database, uri string, newest seed) string {
 	a, err := openArchive(ctx, objectstore.Options{}, uri)
 	if err != nil || d.Standby.PullURI != "" {
 		return ""
 	}
 	ending, _ := a.Ending(ctx) // likewise
-	return notCurrent(d, a.Owner, ending, o.point)
+	why := notCurrent(d, a.Owner, ending, o.point)
+	if why == "" && newest.location != "" && o.overtakes(ctx, newest, a) {
+		return uri + " ends before it"
+	}
+	return why
+}
+
+// overtakes reports whether a backup has commits that are later than all of an archive. A source that cannot write its
+// archive, after an outage or on older data folders, leaves no word of that there.
+func (o *restoreOptions) overtakes(ctx context.Context, file seed, a *archive.Archive) bool {
+	if status, err := a.Status(ctx); err != nil || status.Time.After(file.taken) {
+		return false
+	}
+	tail, _, err := a.Tail(ctx)
+	if err != nil {
+		return false
+	}
+	meta, err := o.readMeta(ctx, file.location)
+	return err == nil && meta.ID == a.Owner.ID && meta.Time.After(time.Unix(0, tail.Time))
 }
 
 // notCurrent says why an archive does not hold what a database had at a point, or "".

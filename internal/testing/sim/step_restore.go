@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"regexp"
 	"strings"
 	"time"
 
@@ -182,23 +183,28 @@ var _ = addStep("rebuild", step{
 			steps["recreate"].run(w, args{"db": "0"})
 			began = time.Now()
 		}
+		unflushed := map[*database]bool{}
 		for _, db := range w.live(w.main) {
 			if db.follows.Load() != nil {
 				return
 			}
 			if db.archive != "" {
-				_, _ = db.site.insist("CALL dbms.archive.flush($name)", map[string]any{"name": db.name})
+				_, err := db.site.insist("CALL dbms.archive.flush($name)", map[string]any{"name": db.name})
+				unflushed[db] = err != nil
 			}
 		}
 		time.Sleep(aftermath) // for the archive of system
 		s := w.newSite(w.unique("rebuilt")+"-", 1, "neo4j", 1, 0)
 		defer s.close()
-		if _, err := w.restore(s, clusterFolder, "--primaries", "1", "--secondaries", "0", "--ignore-placement"); err != nil {
+		out, err := w.restore(s, clusterFolder, "--primaries", "1", "--secondaries", "0", "--ignore-placement")
+		if err != nil {
 			return
 		}
 		for _, source := range w.live(w.main) {
 			complete := began
-			if source.archive == "" && a["backups"] == "no" { // an earlier step may have left a backup
+			// Without a new backup it comes from that of an earlier step, or from an archive that is known to be short.
+			told := regexp.MustCompile(`(?m)^` + source.name + `: (its backup is used|.*may be missing)`).MatchString(out)
+			if a["backups"] == "no" && (source.archive == "" || unflushed[source] && told) {
 				complete = time.Time{}
 			}
 			db := w.derive(source, s, source.name, complete)
