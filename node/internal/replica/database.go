@@ -58,6 +58,7 @@ type Replica struct {
 	Writers   writers  // while this server leads
 	marked    atomic.Pointer[mark]
 	learned   atomic.Pointer[learnedLeader]
+	announced atomic.Pointer[learnedLeader] // the last that a leader said of itself; it is never forgotten
 	suspected atomic.Pointer[learnedLeader]
 	telling   sync.Mutex    // guards news
 	news      chan struct{} // closes when somebody says who leads; nil when nobody waits

@@ -24,7 +24,13 @@ const (
 	feedReview = time.Second
 	// feedSilence is how long a primary that knows of no leader goes on feeding.
 	feedSilence = 3 * time.Second
+	// probeRTTMax bounds the round trip that a probe allows for: the estimate still holds a recent stall of the source.
+	probeRTTMax = 500 * time.Millisecond
+	// rttNoise is how much nearer a source must be, beside a fifth of the round trip, for a feed to move there.
+	rttNoise = 5 * time.Millisecond
 )
+
+func probeTimeout(rtt time.Duration) time.Duration { return leadsTimeout + 2*min(rtt, probeRTTMax) }
 
 // feedSource is a server that could feed a secondary.
 type feedSource struct {
@@ -64,6 +70,15 @@ func orderSources(all []feedSource) {
 	})
 }
 
+// worthMoving reports whether the first of the ordered sources suits clearly better than the present one.
+func worthMoving(all []feedSource, present string) bool {
+	if len(all) == 0 || !all[0].suits() {
+		return false
+	}
+	i := slices.IndexFunc(all, func(s feedSource) bool { return s.id == present })
+	return i < 0 || !all[i].suits() || all[i].near != all[0].near || all[0].rtt+rttNoise < all[i].rtt*4/5
+}
+
 // feedSources asks the primaries that are alive whether they know a leader.
 func (d *Replica) feedSources(ctx context.Context, def *catalog.Database) []feedSource {
 	t := d.n.Members.Topology()
@@ -78,7 +93,7 @@ func (d *Replica) feedSources(ctx context.Context, def *catalog.Database) []feed
 		s := feedSource{id: v, near: m.Region == d.n.Config.Region, behind: IsBehind(m, def.ID)}
 		s.rtt, _ = t.RTT(d.n.ID, v)
 		asked.Go(func() {
-			ctx, cancel := context.WithTimeout(ctx, leadsTimeout+2*s.rtt)
+			ctx, cancel := context.WithTimeout(ctx, probeTimeout(s.rtt))
 			defer cancel()
 			var leader string
 			s.touches = d.n.Peers.Call(ctx, v, peer.Request{Op: "leader", Database: def.ID}, &leader) == nil && leader != ""
@@ -176,7 +191,7 @@ func (d *Replica) reviewFeed(ctx context.Context, def *catalog.Database, source 
 			c.Close()
 			return
 		}
-		if all := d.feedSources(ctx, def); len(all) > 0 && all[0].id != source && all[0].suits() {
+		if worthMoving(d.feedSources(ctx, def), source) {
 			c.Close()
 			return
 		}
@@ -201,7 +216,7 @@ func (d *Replica) probeAfterElections(ctx context.Context, c *local.Feed) {
 			continue
 		}
 		rtt, _ := d.n.Members.Topology().RTT(d.n.ID, c.Server)
-		probe, cancel := context.WithTimeout(ctx, leadsTimeout+2*rtt)
+		probe, cancel := context.WithTimeout(ctx, probeTimeout(rtt))
 		err := d.n.Peers.Call(probe, c.Server, peer.Request{Op: "leader", Database: d.Def.ID}, new(string))
 		if cancel(); errors.Is(err, failure.ErrNoAnswer) && !d.Copying().Active {
 			_ = c.Close() // it is given up

@@ -32,3 +32,27 @@ func TestASecondaryIsFedByTheNearestPrimaryInTouch(t *testing.T) {
 		}
 	}
 }
+
+func TestAFeedMovesOnlyToAClearlyBetterSource(t *testing.T) {
+	const ms = time.Millisecond
+	far := feedSource{id: "far", rtt: 60 * ms, touches: true}
+	for _, c := range []struct {
+		present, other feedSource
+		want           bool
+	}{
+		{far, feedSource{id: "as far", rtt: 58 * ms, touches: true}, false},
+		{feedSource{id: "next door", rtt: 3 * ms, touches: true}, feedSource{id: "as near", rtt: ms, touches: true}, false},
+		{far, feedSource{id: "nearer", rtt: 30 * ms, touches: true}, true},
+		{far, feedSource{id: "own region", rtt: 60 * ms, near: true, touches: true}, true},
+		{far, feedSource{id: "cut off", rtt: ms, near: true}, false},
+		{feedSource{id: "behind", rtt: ms, touches: true, behind: true}, far, true},
+	} {
+		all := []feedSource{c.present, c.other}
+		if orderSources(all); worthMoving(all, c.present.id) != c.want {
+			t.Errorf("from %s to %s: want %v", c.present.id, c.other.id, c.want)
+		}
+	}
+	if !worthMoving([]feedSource{far}, "no primary any more") || worthMoving(nil, "far") {
+		t.Error("a source that is gone is left if, and only if, there is another")
+	}
+}

@@ -25,7 +25,6 @@ const (
 type learnedLeader struct {
 	id    string
 	until time.Time
-	sure  bool // the leader itself said so
 }
 
 func (d *Replica) knownLeader() (string, bool) {
@@ -36,9 +35,12 @@ func (d *Replica) knownLeader() (string, bool) {
 	return l.id, true
 }
 
-// learnLeader takes over who leads, and wakes all who wait for that.
+// learnLeader takes over who leads, and wakes all who wait for that. It is sure if the leader itself said so.
 func (d *Replica) learnLeader(id string, sure bool) {
-	d.learned.Store(&learnedLeader{id, time.Now().Add(leaderMemory), sure})
+	l := &learnedLeader{id, time.Now().Add(leaderMemory)}
+	if d.learned.Store(l); sure {
+		d.announced.Store(l)
+	}
 	d.telling.Lock()
 	defer d.telling.Unlock()
 	if d.news != nil {
@@ -60,11 +62,15 @@ func (d *Replica) leaderNews() <-chan struct{} {
 // WhileLeads calls cancel when another server than leader says that it leads,
 // until stop is called: a leader that is frozen or cut off never answers.
 func (d *Replica) WhileLeads(leader string, cancel func()) (stop func()) {
-	done := make(chan struct{})
+	// An announcement that comes from now on counts even if it is forgotten, as the first caller that it cancels will do.
+	done, outdated := make(chan struct{}), d.announced.Load()
+	if outdated == d.learned.Load() {
+		outdated = nil
+	}
 	go func() {
 		for {
 			news := d.leaderNews()
-			if l := d.learned.Load(); l != nil && l.sure && l.id != leader && time.Now().Before(l.until) && !d.isSuspect(l.id) {
+			if l := d.announced.Load(); l != outdated && l.id != leader && time.Now().Before(l.until) && !d.isSuspect(l.id) {
 				cancel()
 				return
 			}
@@ -295,7 +301,7 @@ func (n *Set) OthersLeader(ctx context.Context, def *catalog.Database) string {
 // hopeless tells whether whoever began to look for a leader then should give up.
 func (d *Replica) hopeless(ctx context.Context, began time.Time) bool {
 	waited := time.Since(began)
-	return waited > leaderPatience || waited > cutOffPatience && d.cutOff(ctx)
+	return waited > leaderPatience || waited > cutOffPatience && d.cutOff(ctx) && ctx.Err() == nil // or nobody was asked
 }
 
 // cutOff tells whether this server reaches no majority of the primaries, or not the

@@ -22,6 +22,8 @@ func TestAWaitForALeaderEndsWhenAnotherOneLeads(t *testing.T) {
 		{"a third says that another one leads", func(d *Replica) { d.learnLeader("b", false) }, false},
 		{"the leader says that it leads", func(d *Replica) { d.learnLeader("a", true) }, false},
 		{"one that does not answer said so", func(d *Replica) { d.learnLeader("b", true); d.suspect("b"); d.learnLeader("b", true) }, false},
+		{"it is forgotten at once", func(d *Replica) { d.learnLeader("b", true); d.suspect("a") }, true},
+		{"a third repeats it at once", func(d *Replica) { d.learnLeader("b", true); d.learnLeader("b", false) }, true},
 		{"the leader, then another one", func(d *Replica) { d.learnLeader("a", true); d.learnLeader("b", true) }, true},
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -35,6 +37,22 @@ func TestAWaitForALeaderEndsWhenAnotherOneLeads(t *testing.T) {
 				t.Errorf("%s: woken %v, want %v", c.name, woken, c.want)
 			}
 			stop()
+		})
+	}
+}
+
+// A leader that announced itself before a wait began ends it only if it is still believed in.
+func TestAWaitForALeaderIgnoresForgottenAnnouncements(t *testing.T) {
+	for _, forgotten := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			d, woken := &Replica{}, false
+			if d.learnLeader("b", true); forgotten {
+				d.forgetLeader()
+			}
+			defer d.WhileLeads("a", func() { woken = true })()
+			if synctest.Wait(); woken == forgotten {
+				t.Errorf("forgotten %v: woken %v", forgotten, woken)
+			}
 		})
 	}
 }
