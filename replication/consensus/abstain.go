@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/hashicorp/raft"
 )
@@ -12,18 +13,14 @@ var errAbstains = errors.New("this member takes no part in elections until it ha
 //
 // A member that has forgotten entries could otherwise elect a leader that lacks them. With an even number of voters any
 // two quorums share two members, so that one of them still remembers, and abstaining would only cost the election.
+// A candidate that is not among the voters has another configuration, of which that is not known.
 func (e *elector) abstains(server string) bool {
 	r := e.raft.Load()
 	if e.abstain == nil || r == nil {
 		return false
 	}
-	voters := 0
-	for _, s := range r.GetConfiguration().Configuration().Servers {
-		if s.Suffrage == raft.Voter {
-			voters++
-		}
-	}
-	return (voters%2 == 1 || voters == 0) && e.abstain(server)
+	voters := voterIDs(r.GetConfiguration().Configuration())
+	return (len(voters)%2 == 1 || !slices.Contains(voters, server)) && e.abstain(server)
 }
 
 // refusesVote reports whether a message asks for a vote from which this member abstains.

@@ -87,3 +87,30 @@ func TestARemovedMemberGetsNoVote(t *testing.T) {
 		}
 	})
 }
+
+// A member on an older folder counts two voters, and so would not abstain. The candidate is a third, which lacks a commit.
+func TestAMemberThatAbstainsVotesForNoUnknownVoter(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const way = 10 * time.Millisecond
+		w := newWorld(t, []string{"a", "b"}, way)
+		defer w.end()
+		first, g := w.leader("")
+		restored := map[string]string{"a": "b", "b": "a"}[first]
+		w.add("c", way)
+		if err := g.AddLearner("c"); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(time.Second) // simulated
+		w.stop(restored)        // its log is now that of the older folder
+		if err := g.AddMember("c"); err != nil {
+			t.Fatal(err)
+		}
+		w.stop(first)
+		w.adjust = func(c *Config) { c.Abstain = func(string) bool { return true } }
+		w.start(restored)
+		time.Sleep(2 * time.Minute)
+		if leader, known := w.up["c"].Leader(); known {
+			t.Errorf("%s was elected with the vote of a member that abstains", leader)
+		}
+	})
+}
