@@ -31,6 +31,7 @@ type seed struct {
 	archive  bool
 	taken    time.Time // of a backup
 	doubt    error     // why it may not be the newest backup
+	short    string    // why it may lack commits from before --until
 }
 
 func (o *restoreOptions) backedUpCluster(ctx context.Context) (*source, error) {
@@ -106,11 +107,18 @@ func (o *restoreOptions) archivedCluster(ctx context.Context, a *archive.Archive
 	}
 	for _, d := range from.system.Databases {
 		uri, why := cmp.Or(d.Standby.PullURI, d.Archive.URI), "it was not archived"
-		file, backedUp := from.seeds[d.Name]
 		if uri != "" {
-			why = o.checkArchive(ctx, d, uri, file)
+			why = o.checkArchive(ctx, d, uri)
 		}
+		file, backedUp := from.seeds[d.Name]
 		switch {
+		case why == "" && backedUp && d.Standby.PullURI == "" && o.overtakes(ctx, file, uri):
+			_, _ = fmt.Fprintf(out, "%s: its backup is used, because %s ends before it\n", d.Name, uri)
+			if o.until != "" {
+				file.short = fmt.Sprintf("%s may lack commits from before %s: its archive ends earlier, and its backup is of %s",
+					d.Name, o.point, archive.FormatTime(file.taken))
+				from.seeds[d.Name] = file
+			}
 		case why == "":
 			from.seeds[d.Name] = seed{location: uri, archive: true}
 		case backedUp && o.ofAnotherHistory(ctx, d, file.location):
@@ -145,33 +153,36 @@ func (o *restoreOptions) readMeta(ctx context.Context, location string) (backup.
 	return backup.ReadMeta(plain)
 }
 
-// checkArchive says why the archive at a URI is not the seed of a database, or "". One that cannot be read from here is
-// left to the servers.
-func (o *restoreOptions) checkArchive(ctx context.Context, d export.Database, uri string, newest seed) string {
+// checkArchive returns notCurrent for the archive at a URI. One that cannot be read from here is left to the servers.
+func (o *restoreOptions) checkArchive(ctx context.Context, d export.Database, uri string) string {
 	a, err := openArchive(ctx, objectstore.Options{}, uri)
 	if err != nil || d.Standby.PullURI != "" {
 		return ""
 	}
 	ending, _ := a.Ending(ctx) // likewise
-	why := notCurrent(d, a.Owner, ending, o.point)
-	if why == "" && newest.location != "" && o.overtakes(ctx, newest, a) {
-		return uri + " ends before it"
-	}
-	return why
+	return notCurrent(d, a.Owner, ending, o.point)
 }
 
-// overtakes reports whether a backup has commits that are later than all of an archive. A source that cannot write its
-// archive, after an outage or on older data folders, leaves no word of that there.
-func (o *restoreOptions) overtakes(ctx context.Context, file seed, a *archive.Archive) bool {
+// overtakes reports whether a backup has commits that are later than all of an archive, and none after --until. A source
+// that cannot write its archive, after an outage or on older data folders, leaves no word of that there.
+func (o *restoreOptions) overtakes(ctx context.Context, file seed, uri string) bool {
+	a, err := openArchive(ctx, objectstore.Options{}, uri)
+	if err != nil {
+		return false
+	}
 	if status, err := a.Status(ctx); err != nil || status.Time.After(file.taken) {
 		return false
 	}
 	tail, _, err := a.Tail(ctx)
-	if err != nil {
+	if err != nil || time.Unix(0, tail.Time).After(file.taken.Add(clockSlack)) {
 		return false
 	}
 	meta, err := o.readMeta(ctx, file.location)
-	return err == nil && meta.ID == a.Owner.ID && meta.Time.After(time.Unix(0, tail.Time))
+	if err != nil {
+		_, _ = fmt.Fprintf(o.log, "warning: %s may be newer than %s, but cannot be read here: %v\n", file.location, uri, err)
+		return false
+	}
+	return meta.ID == a.Owner.ID && meta.Time.After(time.Unix(0, tail.Time)) && (o.until == "" || !meta.Time.After(o.point.Time))
 }
 
 // notCurrent says why an archive does not hold what a database had at a point, or "".
@@ -230,7 +241,9 @@ func (o *restoreOptions) rebuild(ctx context.Context, out io.Writer, server sess
 		if err != nil {
 			return fmt.Errorf("restore %s: %w", d.Name, err)
 		}
-		shortfalls = append(shortfalls, short...)
+		if shortfalls = append(shortfalls, short...); from.seeds[d.Name].short != "" {
+			shortfalls = append(shortfalls, from.seeds[d.Name].short)
+		}
 	}
 	if len(names) > 0 && !containsName(names, systemDatabase) {
 		for _, d := range databases {

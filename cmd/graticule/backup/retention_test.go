@@ -78,7 +78,7 @@ func TestBackupsNamedByAClockThatWasAhead(t *testing.T) {
 	recent, ahead := put(-5*day, -5*day), put(400*day, -3*day)
 	leaves(7, ahead, recent.name, ahead.name)
 	last := put(0, 0)
-	if got := newest(); got != (seed{location: folder.Locate(last.name)}) {
+	if got := newest(); got != (seed{location: folder.Locate(last.name), taken: last.taken}) {
 		t.Errorf("the newest is %+v", got)
 	}
 	leaves(2, last, last.name)
