@@ -65,8 +65,9 @@ func TestExplicitTransactionsWaitForEachOther(t *testing.T) {
 			rows, err = c.in(two, x.second)
 			waited <- err
 		}()
-		eventually(t, 10*time.Second, "the second statement runs", func() bool {
-			return len(c.run(d, "SHOW TRANSACTIONS YIELD currentQuery WHERE currentQuery = $q RETURN 1", map[string]any{"q": x.second})) == 1
+		eventually(t, 10*time.Second, "the second statement waits", func() bool {
+			const blocked = "SHOW TRANSACTIONS YIELD currentQuery, status WHERE currentQuery = $q AND status STARTS WITH 'Blocked'"
+			return len(c.run(d, blocked+" RETURN 1", map[string]any{"q": x.second})) == 1
 		})
 		if err := errors.Join(one.Commit(t.Context()), <-waited, two.Commit(t.Context())); err != nil {
 			t.Errorf("%s beside %s: %v", x.second, x.first, err)
