@@ -182,7 +182,7 @@ func (o *restoreOptions) overtakes(ctx context.Context, file seed, uri string) b
 		_, _ = fmt.Fprintf(o.log, "warning: %s may be newer than %s, but cannot be read here: %v\n", file.location, uri, err)
 		return false
 	}
-	return meta.ID == a.Owner.ID && meta.Time.After(time.Unix(0, tail.Time)) && (o.until == "" || !meta.Time.After(o.point.Time))
+	return meta.ID == a.ID && meta.Time.After(time.Unix(0, tail.Time)) && (o.until == "" || !meta.Time.After(o.point.Time))
 }
 
 // notCurrent says why an archive does not hold what a database had at a point, or "".
