@@ -21,7 +21,7 @@ func TestAWaitForALeaderEndsWhenAnotherOneLeads(t *testing.T) {
 		{"another one says that it leads", func(d *Replica) { d.learnLeader("b", true) }, true},
 		{"a third says that another one leads", func(d *Replica) { d.learnLeader("b", false) }, false},
 		{"the leader says that it leads", func(d *Replica) { d.learnLeader("a", true) }, false},
-		{"one that does not answer said so", func(d *Replica) { d.learnLeader("b", true); d.suspect("b"); d.learnLeader("b", true) }, false},
+		{"one that does not answer said so", func(d *Replica) { d.suspect("b"); d.learnLeader("b", true) }, false},
 		{"it is forgotten at once", func(d *Replica) { d.learnLeader("b", true); d.suspect("a") }, true},
 		{"a third repeats it at once", func(d *Replica) { d.learnLeader("b", true); d.learnLeader("b", false) }, true},
 		{"the leader, then another one", func(d *Replica) { d.learnLeader("a", true); d.learnLeader("b", true) }, true},
