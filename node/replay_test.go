@@ -6,10 +6,13 @@ import (
 	"net/http"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
+
+	"graticule/node"
 )
 
 // begin opens an explicit transaction that no driver repeats.
@@ -219,5 +222,42 @@ func TestATransactionEndsWithItsDatabase(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 		c.run(d, "START DATABASE neo4j WAIT", nil, system)
+	}
+}
+
+// An update that conflicts after its replica was closed cannot get a newer snapshot there. It is not run again and again.
+func TestAnUpdateEndsWithItsReplica(t *testing.T) {
+	if simulated(t, TestAnUpdateEndsWithItsReplica) {
+		return
+	}
+	c := startClusterWith(t, func(_ int, cfg *node.Config) { cfg.Triggers = true }, "north", "south", "west")
+	system := neo4j.ExecuteQueryWithDatabase("system")
+	d := c.driver("neo4j", c.members[0])
+	// With a trigger an update is not forwarded to the leader.
+	c.run(d, "CALL apoc.trigger.install('neo4j', 'any', 'RETURN 1', {phase: 'before'})", nil, system)
+	c.run(d, "CREATE (:X {n: 0})", nil)
+	time.Sleep(time.Second) // simulated; all have it
+	began := time.Now()
+	var updates sync.WaitGroup
+	var committed atomic.Int64
+	for _, m := range c.members {
+		own := c.driver("bolt", m)
+		updates.Go(func() {
+			_, _, err := c.autoCommit(own, "MATCH (x:X) WITH x, x.n AS n CALL apoc.util.sleep(8000) SET x.n = n + 1")
+			if err == nil {
+				committed.Add(1)
+			}
+			if took := time.Since(began); err != nil && !neo4j.IsRetryable(err) || took > time.Minute {
+				t.Errorf("on %s after %v: %v", m.cfg.Name, took, err)
+			}
+		})
+	}
+	time.Sleep(time.Second)
+	c.run(d, "STOP DATABASE neo4j WAIT", nil, system)
+	c.run(d, "START DATABASE neo4j WAIT", nil, system)
+	c.run(d, "MATCH (x:X) SET x.n = x.n + 10", nil)
+	updates.Wait()
+	if n := c.run(d, "MATCH (x:X) RETURN x.n", nil)[0][0]; n != 10+committed.Load() {
+		t.Errorf("the counter is %v after %d updates", n, committed.Load())
 	}
 }

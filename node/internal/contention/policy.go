@@ -58,7 +58,7 @@ func CauseOf(err error) Cause {
 	case errors.Is(err, commit.ErrOutcomeUnknown), errors.Is(err, commit.ErrNotLeader),
 		errors.Is(err, failure.ErrNoLeader), errors.Is(err, failure.ErrNoAnswer):
 		return Unavailable
-	case errors.Is(err, failure.ErrReplicaFull):
+	case errors.Is(err, failure.ErrReplicaFull), errors.Is(err, failure.ErrReplicaClosed):
 		return Behind
 	case errors.Is(err, graphstore.ErrDeadlock):
 		return Deadlock

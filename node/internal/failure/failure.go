@@ -40,6 +40,9 @@ func Of(err error) *status.Error {
 	case errors.Is(err, headroom.ErrNoRoom):
 		return status.New(status.MemoryPoolOutOfMemory, "50N42",
 			"The leader has too little free memory for this commit. It wrote nothing; retry, or use smaller transactions.")
+	case errors.Is(err, ErrReplicaClosed):
+		return status.New(status.DatabaseUnavailable, "08N09",
+			"The replica that the transaction ran on was stopped or moved. The transaction wrote nothing; run it again.")
 	case errors.Is(err, ErrReplicaFull): // drivers look for another server
 		return status.New(status.DatabaseUnavailable, "08N09",
 			"%v. The transaction wrote nothing; ask another server, or make room.", err)
@@ -56,6 +59,8 @@ var (
 	ErrNoAnswer = errors.New("no server answered")
 	// ErrReplicaFull means that this server's replica has fallen behind for lack of room, which others may have.
 	ErrReplicaFull = fmt.Errorf("this server's replica of the database is behind: %w", room.ErrFull)
+	// ErrReplicaClosed means that a transaction's snapshot is outdated, and that its replica will get no newer one.
+	ErrReplicaClosed = errors.New("the replica that the transaction ran on was stopped or moved")
 	// ErrNotAsked is an errNoAnswer where the question was surely not received.
 	ErrNotAsked = fmt.Errorf("%w: it could not be reached", ErrNoAnswer)
 )

@@ -338,6 +338,11 @@ func (d *Replica) leaseHere(ctx context.Context, size []byte) (graphstore.Lease,
 // this copy has applied it.
 func (d *Replica) CommitTx(ctx context.Context, c *graphstore.Commit) (applied commit.Applied, err error) {
 	defer d.n.Metrics.Committing(ctx, d.Def.Name)(&err)
+	defer func() {
+		if d.Life.Err() != nil && contention.CauseOf(err) == contention.Conflict {
+			err = failure.ErrReplicaClosed
+		}
+	}()
 	c.ID = graphstore.CommitID{Origin: d.origin, Sequence: d.n.CommitSequence.Next(d.Store.LastSequence(d.origin))}
 	for began := time.Now(); ; d.forgetLeader() {
 		applied, err = d.commitOnce(ctx, c)
