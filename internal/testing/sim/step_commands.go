@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"strings"
 	"time"
 )
 
@@ -71,7 +72,7 @@ var _ = addStep("replace-server", step{
 			}
 			return err
 		})
-		if err != nil && !w.mayStall() {
+		if err != nil && !w.mayStall() && !old.heldByTriggers() {
 			w.fail("no-convergence", "%s is not deallocated: %v", old.name, err)
 		}
 		if err == nil {
@@ -92,6 +93,12 @@ var _ = addStep("replace-server", step{
 		}
 	},
 })
+
+// heldByTriggers reports whether a database was made READ ONLY, and an event says that the server waits for its triggers.
+func (m *server) heldByTriggers() bool {
+	r, err := m.run("system", "CALL dbms.cluster.events()", nil)
+	return m.w.fenced && err == nil && strings.Contains(fmt.Sprint(r.rows), m.name+" stays Deallocating: it has triggers")
+}
 
 func (w *world) mayStall() bool {
 	return count(w.databases, func(db *database) bool { return db.mayStall }) > 0

@@ -52,10 +52,7 @@ func (n *Controller) emptied(ctx context.Context, s *catalog.State, srv *catalog
 			continue
 		}
 		if reason != replica.Moving && s.Level() >= replication.Level2 {
-			r := catalog.Repair{Move: catalog.Move{Database: d.ID}, Reason: srv.Name + " stays Deallocating: " + reason}
-			if events := blockedEvents(s, r, time.Now().UnixNano()); len(events) > 0 {
-				_ = n.commit(ctx, catalog.Command{Events: events}) // the next round tries again
-			}
+			n.explainDeallocating(ctx, s, srv, d.ID, reason)
 		}
 		return false
 	}
@@ -74,7 +71,19 @@ func (n *Controller) emptied(ctx context.Context, s *catalog.State, srv *catalog
 			return false
 		}
 	}
-	return st[local.SystemGroup].Triggers == 0 // they are only in its memory, and a dropped server can run none
+	if st[local.SystemGroup].Triggers > 0 { // they are only in its memory, and a dropped server can run none
+		n.explainDeallocating(ctx, s, srv, "", "it has triggers to run, which wait while their database takes no writes")
+		return false
+	}
+	return true
+}
+
+// explainDeallocating records once why a server is not Deallocated yet. The database may be "".
+func (n *Controller) explainDeallocating(ctx context.Context, s *catalog.State, srv *catalog.Server, database, reason string) {
+	r := catalog.Repair{Move: catalog.Move{Database: database}, Reason: srv.Name + " stays Deallocating: " + reason}
+	if events := blockedEvents(s, r, time.Now().UnixNano()); len(events) > 0 {
+		_ = n.commit(ctx, catalog.Command{Events: events}) // the next round tries again
+	}
 }
 
 // Run does the duties of the system database's leader: found the cluster, make
