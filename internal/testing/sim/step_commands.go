@@ -127,6 +127,7 @@ var _ = addStep("create", step{
 			return
 		}
 		w.promise(func() {
+			time.Sleep(time.Second) // the read has no bookmark, and may go to a server that has yet to hear of the commit
 			if r := s.require(show+" WHERE name = $name", map[string]any{"name": name}); len(r.rows) > 0 != exists {
 				w.fail("untrue-answer", "%s exists: %t; the last answer about it was: %v", name, !exists, err)
 			}
