@@ -39,6 +39,22 @@ var _ = addClient("fresh read", clientKind{weight: 1, writes: true, run: func(c 
 	c.finishRead(o, r, err)
 }})
 
+// An update that changes nothing must not have missed its data, at whichever server.
+var _ = addClient("idle update", clientKind{weight: 1, writes: true, run: func(c *client, db *database) {
+	const idle = "FOREACH (none IN [] | CREATE (:Write)) " + readAll
+	d, where := c.driver()
+	o := c.w.history.call(db, "update without a change "+where)
+	if c.random.IntN(2) == 0 {
+		r, err := autoCommit(d, writing(db), idle, nil)
+		c.finishRead(o, r, err)
+		return
+	}
+	t := begin(d, writing(db))
+	defer t.close()
+	r := t.run(idle, nil)
+	c.finishRead(o, r, t.commit())
+}})
+
 // A read with the bookmark of a write sees it, at any server.
 var _ = addClient("own write", clientKind{weight: 2, writes: true, run: func(c *client, db *database) {
 	d, where := c.driver()

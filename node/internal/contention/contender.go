@@ -58,6 +58,9 @@ func (a Attempt) Bulk() bool {
 
 // Contender is the history of one transaction's conflicts. The zero value has met none. It is not safe for concurrent use.
 type Contender struct {
+	// Outdated is set once an attempt has changed nothing, on a snapshot that lacked acknowledged writes.
+	Outdated bool
+
 	last           Attempt
 	losses         int
 	reservedLosses int // of those, despite a reservation

@@ -55,6 +55,7 @@ func (t *transaction) locate() error {
 	direct := s.client.Origin == activity.Direct
 	t.pinned = s.pinned || direct && t.mustPin()
 	t.scope.Strict = !t.config.Read && (s.strict || t.pinned) && s.confirmsAtCommit()
+	t.scope.StrictUpdates = !s.trigger && s.confirmsAtCommit() // a trigger need only see the commit that fired it
 	r := m.Replicas.Get(t.scope.Database.ID)
 	if r == nil {
 		return t.mayProxy()

@@ -30,6 +30,7 @@ type fixture struct {
 	refuse  func() error // decides on each commit before it is validated; may be nil
 	catchUp func() error // plays the wait for the leader's read index; may be nil
 	forward func(emit func([]graph.Value) error) (ForwardReply, error)
+	follows bool // it does not lead, although nothing is forwarded
 
 	mu                    sync.Mutex
 	window                *graphstore.Window
@@ -108,7 +109,7 @@ func (f *fixture) Current(context.Context) error {
 func (f *fixture) Renew(context.Context, uint64)          {}
 func (f *fixture) Release(context.Context, uint64)        {}
 func (f *fixture) LeaderReservations() contention.Leader  { return f }
-func (f *fixture) LeadsHere() bool                        { return f.forward == nil }
+func (f *fixture) LeadsHere() bool                        { return f.forward == nil && !f.follows }
 func (f *fixture) Bookmark(p replication.Position) string { return fmt.Sprint(p.Index) }
 func (f *fixture) FormatLevel() replication.FormatLevel   { return replication.Level2 }
 func (f *fixture) CountWrite(string)                      {}

@@ -107,10 +107,13 @@ func (t *Local) confirmRead() error {
 		wait.End(err)
 		return err
 	}
-	if t.Strict && t.outcome.position.Index == 0 && !t.read.atLeader && !t.read.current {
+	switch {
+	case t.outcome.position.Index != 0 || t.read.atLeader || t.read.current:
+		return nil
+	case t.Strict:
 		return graphstore.ErrConflict
 	}
-	return nil
+	return t.confirmUnchanged()
 }
 
 func (t *Local) confirmLeadership(ctx context.Context) error {

@@ -32,6 +32,7 @@ type Local struct {
 
 	// What outlasts an attempt.
 	history   history
+	freshness freshness
 	contender contention.Contender
 	identity  contention.Identity // by which the driver's retry is recognised
 	inner     innerState
@@ -67,6 +68,9 @@ func (t *Local) Run(s Statement) (Result, error) {
 		if err := t.db.Replica.Current(t.Context); err != nil {
 			return nil, err
 		}
+	}
+	if err := t.requireFreshness(s); err != nil {
+		return nil, err
 	}
 	t.read.expectsWrite = s.Updates() && !s.Batches()
 	if t.Mode == AutoCommit && t.read.expectsWrite && !t.ReadOnly {

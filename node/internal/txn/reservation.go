@@ -50,7 +50,9 @@ func (t *Local) recallConflicts(s Statement) {
 		},
 	}
 	if c, ok := t.db.retries.Recall(t.identity); ok {
-		t.contender = c
+		if t.contender = c; c.Outdated { // beside other writers, it would fail in the same way for ever
+			_ = t.catchUp() // otherwise its commit tries again
+		}
 		t.reserve(t.Context)
 	}
 }

@@ -89,6 +89,8 @@ type Scope struct {
 	ReadOnly bool
 	// Strict makes write-mode reads linearizable on any replica, not only on the leader.
 	Strict bool
+	// StrictUpdates does so only for transactions with an update, which need it if they change nothing.
+	StrictUpdates bool
 	// SingleReply refuses a result that does not fit into one message, with ErrLargeReply.
 	SingleReply bool
 

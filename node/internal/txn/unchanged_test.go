@@ -1,0 +1,104 @@
+package txn
+
+import (
+	"errors"
+	"sync"
+	"testing"
+
+	"graticule/graphstore"
+	"graticule/node/internal/failure"
+)
+
+// behind returns a follower that gets the effect of a statement each time it catches up, and counts those times.
+func behind(t *testing.T, arrives string) (f *fixture, asked *int) {
+	f, asked = newFixture(t), new(int)
+	f.follows = true
+	f.catchUp = func() error {
+		*asked++
+		tx := f.begin(Explicit) // not through the queue, which may be the one that waits
+		defer tx.Rollback(nil)
+		f.run(tx, arrives)
+		return tx.Commit()
+	}
+	return f, asked
+}
+
+func (f *fixture) beginStrictUpdates(mode Mode) *Local {
+	tx := f.begin(mode)
+	tx.StrictUpdates = true
+	return tx
+}
+
+func TestAnUpdateDoesNotMissAnAcknowledgedWrite(t *testing.T) {
+	for _, text := range []string{"MATCH (c:C) DELETE c", "MATCH (c:C) CALL (c) { DELETE c } IN TRANSACTIONS"} {
+		f, asked := behind(t, counter)
+		tx := f.beginStrictUpdates(AutoCommit)
+		f.run(tx, text)
+		tx.Rollback(nil)
+		if f.expect(count, ""); *asked != 1 {
+			t.Errorf("%s asked the leader %d times", text, *asked)
+		}
+	}
+}
+
+func TestOnlyAnUpdateWithoutAChangeAsksTheLeader(t *testing.T) {
+	for text, want := range map[string]int{count: 0, counter: 0, "EXPLAIN " + increment: 0, increment: 1} {
+		for _, mode := range []Mode{AutoCommit, Explicit} {
+			f, asked := behind(t, "CREATE (:Unrelated)")
+			tx := f.beginStrictUpdates(mode)
+			f.run(tx, text)
+			if err := tx.Commit(); err != nil || *asked != want {
+				t.Errorf("%s in mode %d: %v after asking %d times, want %d", text, mode, err, *asked, want)
+			}
+		}
+	}
+}
+
+func TestTheRetryOfAnOutdatedTransactionCatchesUpFirst(t *testing.T) {
+	for _, repeatable := range []bool{true, false} {
+		f, asked := behind(t, map[bool]string{true: counter, false: "CREATE (:Unrelated)"}[repeatable])
+		for attempt, want := range []error{graphstore.ErrConflict, nil} {
+			tx := f.beginStrictUpdates(Explicit)
+			if f.run(tx, increment); !repeatable {
+				tx.DisableReplay()
+			}
+			err := tx.Commit()
+			if tx.Rollback(err); !errors.Is(err, want) || *asked != attempt+1 {
+				t.Errorf("attempt %d: %v after asking %d times, want %v", attempt+1, err, *asked, want)
+			}
+		}
+	}
+}
+
+func TestAnUpdateWithoutAChangeFailsWithoutALeader(t *testing.T) {
+	f := newFixture(t)
+	f.catchUp = func() error { return failure.ErrNoLeader }
+	if _, err := f.try(f.beginStrictUpdates(AutoCommit), increment); !errors.Is(err, failure.ErrNoLeader) {
+		t.Errorf("it gives %v", err)
+	}
+}
+
+func TestUpdatesWithoutAChangeEndBesideWriters(t *testing.T) {
+	f, _ := behind(t, "CREATE (:Unrelated)")
+	f.auto(counter)
+	var turn sync.Mutex
+	arrive := f.catchUp
+	f.catchUp = func() error {
+		turn.Lock()
+		defer turn.Unlock()
+		return arrive()
+	}
+	var clients sync.WaitGroup
+	for range 16 {
+		clients.Go(func() {
+			for range 20 {
+				tx := f.beginStrictUpdates(AutoCommit)
+				if rows := f.run(tx, "MERGE (c:C) RETURN c.n"); rows != "[0]" {
+					t.Errorf("it returned %s", rows)
+				}
+				tx.Rollback(nil)
+			}
+		})
+	}
+	clients.Wait()
+}
