@@ -34,10 +34,7 @@ func (n *Node) startClock(group *errgroup.Group, work context.Context) (func(), 
 		horizon = time.Unix(0, nanos)
 	}
 	n.local.Clock.Start(horizon)
-	ctx, stop := context.WithCancel(work)
-	done := make(chan struct{})
-	group.Go(func() error { defer close(done); n.local.Clock.Run(ctx, clocks{n}); return nil })
-	return func() { stop(); <-done }, nil
+	return background(group, work, func(ctx context.Context) { n.local.Clock.Run(ctx, clocks{n}) }), nil
 }
 
 // clocks implements wallclock.Server.

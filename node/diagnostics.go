@@ -58,13 +58,7 @@ func (n *Node) gathererOnce() func() prometheus.Gatherer {
 
 // startHistory records the figures of the console's charts.
 func (n *Node) startHistory(group *errgroup.Group, work context.Context) (func(), error) {
-	ctx, cancel := context.WithCancel(work)
-	done := make(chan struct{})
 	api := n.http.ConsoleAPI
-	group.Go(func() error {
-		defer close(done)
-		api.Series.Run(ctx, api.Gatherer(), n.local.Host.Now)
-		return nil
-	})
-	return func() { cancel(); <-done }, nil // it reads the replicas, which close next
+	record := func(ctx context.Context) { api.Series.Run(ctx, api.Gatherer(), n.local.Host.Now) }
+	return background(group, work, record), nil // it reads the replicas, which close next
 }

@@ -40,8 +40,7 @@ func (n *Node) openGenerations() (func(), error) {
 }
 
 func (n *Node) startGenerations(group *errgroup.Group, work context.Context) (func(), error) {
-	group.Go(func() error { n.local.Generations.Run(work); return nil })
-	return nil, nil
+	return background(group, work, n.local.Generations.Run), nil // it reads the log store
 }
 
 func (n *Node) wroteLog(took time.Duration) {

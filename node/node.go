@@ -149,9 +149,9 @@ func (n *Node) Run(ctx context.Context) error {
 		{"listen for HTTPS", func() (func(), error) { return n.openHTTPS(group) }},
 		{"listen for metrics", func() (func(), error) { return n.openMetrics(group) }},                  // they tell of the start, too
 		{stepResolve, func() (func(), error) { return nil, n.awaitOwnName(gctx) }},                      // gossip announces it
-		{"open the QUIC endpoint", func() (func(), error) { return n.openNetwork(group, work) }},        // everything between servers rides on it
 		{"read the generations", n.openGenerations},                                                     // before the log is written
-		{"open the log store", n.openLogs},                                                              // before any group
+		{"open the log store", n.openLogs},                                                              // it outlives all that answers other servers
+		{"open the QUIC endpoint", func() (func(), error) { return n.openNetwork(group, work) }},        // everything between servers rides on it
 		{"clear the temporary files", n.openDisk},                                                       // the log store is open: they are no other server's
 		{"open the catalog", n.openCatalog},                                                             // what is known of the cluster
 		{"forget the original of a copy", n.forgetOriginal},                                             // before gossip dials it
@@ -431,8 +431,5 @@ func (n *Node) serveHTTP(group *errgroup.Group, listen string, secure *tls.Confi
 }
 
 func (n *Node) startController(group *errgroup.Group, work context.Context) (func(), error) {
-	group.Go(func() error { n.controller.Run(work); return nil })
-	group.Go(func() error { n.controller.WatchServers(work); return nil })
-	group.Go(func() error { n.controller.PublishEvents(work); return nil })
-	return nil, nil
+	return background(group, work, n.controller.Run, n.controller.WatchServers, n.controller.PublishEvents), nil
 }
