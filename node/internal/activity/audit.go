@@ -206,7 +206,7 @@ func (t *Transaction) auditEnd(err error) {
 // InnerFailed returns the error of an inner transaction as a client sees it. A refusal is recorded now, because ON ERROR
 // and apoc.periodic.* go on without the statement failing. Any goroutine of the statement may call it.
 func (t *Transaction) InnerFailed(err error) error {
-	told := failure.Of(err)
+	told := failure.OfBatch(err)
 	if refusalIn(told) != nil && t.once(told.Message) {
 		t.tracker.Refused(t.actor(), t.request.Database, told)
 	}

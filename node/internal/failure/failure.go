@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"graticule/catalog"
 	"graticule/commit"
@@ -53,6 +54,19 @@ func Of(err error) *status.Error {
 		return status.New(status.Terminated, "25N14", "The transaction has been terminated.")
 	}
 	return status.New(status.UnknownError, "50N42", "%v", err)
+}
+
+// OfBatch is Of for an inner transaction. Its statement must not simply run again, which would repeat earlier batches.
+func OfBatch(err error) *status.Error {
+	told := Of(err)
+	for _, claim := range []string{". The transaction wrote nothing; ", ". It wrote nothing; "} {
+		if cause, _, found := strings.Cut(told.Message, claim); found {
+			batch := *told
+			batch.Message = cause + ". This batch wrote nothing; those that were committed stay."
+			return &batch
+		}
+	}
+	return told
 }
 
 var (
