@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -241,16 +242,20 @@ func TestAnUpdateEndsWithItsReplica(t *testing.T) {
 	var updates sync.WaitGroup
 	var committed atomic.Int64
 	for _, m := range c.members {
-		own := c.driver("bolt", m)
-		updates.Go(func() {
-			_, _, err := c.autoCommit(own, "MATCH (x:X) WITH x, x.n AS n CALL apoc.util.sleep(8000) SET x.n = n + 1")
-			if err == nil {
-				committed.Add(1)
+		for _, scheme := range []string{"bolt", "neo4j"} {
+			for _, change := range []string{"SET x.n = n + 1", "FOREACH (none IN [] | SET x.n = n)"} {
+				own := c.driver(scheme, m)
+				updates.Go(func() {
+					_, _, err := c.autoCommit(own, "MATCH (x:X) WITH x, x.n AS n CALL apoc.util.sleep(8000) "+change)
+					if err == nil && strings.HasPrefix(change, "SET") {
+						committed.Add(1)
+					}
+					if took := time.Since(began); err != nil && !neo4j.IsRetryable(err) || took > 2*time.Minute { // they take turns
+						t.Errorf("%s with %s on %s after %v: %v", change, scheme, m.cfg.Name, took, err)
+					}
+				})
 			}
-			if took := time.Since(began); err != nil && !neo4j.IsRetryable(err) || took > time.Minute {
-				t.Errorf("on %s after %v: %v", m.cfg.Name, took, err)
-			}
-		})
+		}
 	}
 	time.Sleep(time.Second)
 	c.run(d, "STOP DATABASE neo4j WAIT", nil, system)

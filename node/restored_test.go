@@ -92,6 +92,42 @@ func TestARestoredServerSaysWhyItElectsNoLeader(t *testing.T) {
 	})
 }
 
+func TestARestoredServerDoesNotElectAFormerPrimary(t *testing.T) {
+	if simulated(t, TestARestoredServerDoesNotElectAFormerPrimary) {
+		return
+	}
+	s := startSite(t, nil, "ap", "eu", "us")
+	former, restored := s.members[1], s.members[2]
+	const online = "SHOW DATABASE orders YIELD currentStatus WHERE currentStatus = 'online' RETURN count(*)"
+	s.do("system", "CREATE DATABASE orders TOPOLOGY 2 PRIMARIES OPTIONS {allowedRegions: ['eu', 'us']} WAIT")
+	s.do("orders", "CREATE ()")
+	restored.stop()
+	older := copyOfFolder(t, restored.cfg.DataDir)
+	s.start(restored)
+	s.awaitReady(restored)
+	s.do("orders", "CREATE ()")
+	s.do("system", "ALTER DATABASE orders REMOVE OPTION allowedRegions")
+	s.do("system", "ALTER DATABASE orders SET TOPOLOGY 3 PRIMARIES WAIT")
+	s.awaits("system", online, "[3]")
+	time.Sleep(10 * time.Second) // simulated; the others learn how far its folder has got
+	former.stop()
+	time.Sleep(10 * time.Second)
+	s.do("system", "ALTER DATABASE orders SET TOPOLOGY 2 PRIMARIES")
+	time.Sleep(10 * time.Second)
+	s.do("orders", "CREATE ()") // the former primary and the older folder lack this, and were a quorum once
+	restored.stop()
+	restored.cfg.DataDir = older
+	s.start(restored)
+	s.start(former)
+	time.Sleep(30 * time.Second)
+	status := s.do("system", "SHOW DATABASE orders YIELD writer, currentStatus, statusMessage")
+	if strings.Contains(status, "[true") || !strings.Contains(status, "older copy of its data folder") {
+		t.Fatalf("the replicas are %s", status)
+	}
+	s.do("system", "CALL dbms.recreateDatabase('orders', {seedingServers: []})")
+	s.awaits("orders", "MATCH (n) RETURN count(n)", "[3]")
+}
+
 func TestACloneIsAClusterOfItsOwn(t *testing.T) {
 	if simulated(t, TestACloneIsAClusterOfItsOwn) {
 		return

@@ -13,14 +13,15 @@ var errAbstains = errors.New("this member takes no part in elections until it ha
 //
 // A member that has forgotten entries could otherwise elect a leader that lacks them. With an even number of voters any
 // two quorums share two members, so that one of them still remembers, and abstaining would only cost the election.
-// A candidate that is not among the voters has another configuration, of which that is not known.
+// That holds only while these are still the voters, and not for a candidate that has another configuration.
 func (e *elector) abstains(server string) bool {
 	r := e.raft.Load()
 	if e.abstain == nil || r == nil {
 		return false
 	}
 	voters := voterIDs(r.GetConfiguration().Configuration())
-	return (len(voters)%2 == 1 || !slices.Contains(voters, server)) && e.abstain(server)
+	overlap := len(voters)%2 == 0 && slices.Contains(voters, server) && (e.stillVoters == nil || e.stillVoters(voters))
+	return !overlap && e.abstain(server)
 }
 
 // refusesVote reports whether a message asks for a vote from which this member abstains.

@@ -34,18 +34,19 @@ const heldLook = 5 * time.Millisecond
 //     it may be unable to win, and the other's must be answered within its round.
 type elector struct {
 	messenger
-	heartbeats *Heartbeats // nil where each group sends its own
-	group      string
-	self       string
-	abstain    func(server string) bool  // see Config.Abstain
-	urgent     bool                      // see Config.Urgent
-	rtt        atomic.Int64              // the longest round trip between members
-	lease      time.Duration             // how long raft lets a leader go on without an answer
-	raft       atomic.Pointer[raft.Raft] // nil until raft runs
-	done       chan struct{}
-	away       away
-	pulses     pulses
-	rest       *rest
+	heartbeats  *Heartbeats // nil where each group sends its own
+	group       string
+	self        string
+	abstain     func(server string) bool   // see Config.Abstain
+	stillVoters func(voters []string) bool // see Config.StillVoters
+	urgent      bool                       // see Config.Urgent
+	rtt         atomic.Int64               // the longest round trip between members
+	lease       time.Duration              // how long raft lets a leader go on without an answer
+	raft        atomic.Pointer[raft.Raft]  // nil until raft runs
+	done        chan struct{}
+	away        away
+	pulses      pulses
+	rest        *rest
 
 	yieldsUntil atomic.Pointer[time.Time] // see BootstrapLedBy
 
@@ -68,7 +69,7 @@ type messenger interface {
 func newElector(m messenger, cfg Config) *elector {
 	e := &elector{messenger: m, heartbeats: cfg.Heartbeats, group: cfg.Group, self: cfg.Server, lease: leaseOf(cfg.RTT), done: make(chan struct{})}
 	e.rtt.Store(int64(cfg.RTT))
-	e.abstain, e.rest = cfg.Abstain, &rest{end: func() {}}
+	e.abstain, e.stillVoters, e.rest = cfg.Abstain, cfg.StillVoters, &rest{end: func() {}}
 	e.urgent, e.mine = cfg.Urgent, map[raft.ServerID]sentPreVote{}
 	return e
 }

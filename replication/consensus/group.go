@@ -57,6 +57,9 @@ type Config struct {
 	// Abstain reports whether this member may have forgotten entries, and must therefore neither vote for a server nor
 	// ask it for a vote. It may block for a round trip; nil means never.
 	Abstain func(server string) bool
+	// StillVoters reports whether the voters in this member's log are known, from elsewhere, to be the present ones. Only
+	// then does an even number of them spare it from abstaining. nil means always.
+	StillVoters func(voters []string) bool
 
 	// Diverged, if set, is called when a leader has other entries in place of applied ones. The member refuses them, and
 	// must be closed. Without it the process ends: see ErrOverruled.

@@ -126,6 +126,9 @@ func (t *Tracker) Abstains(group string) bool {
 	return listed && !t.server.CaughtUp(group)
 }
 
+// CatalogCaughtUp reports whether the catalog is newer than any copy of the data folder that the server may run on.
+func (t *Tracker) CatalogCaughtUp() bool { return t == nil || t.server.CaughtUp(catalogGroup) }
+
 func (t *Tracker) answerOf(peer string) answer {
 	t.mu.Lock()
 	defer t.mu.Unlock()

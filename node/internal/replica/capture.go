@@ -47,7 +47,7 @@ func (d *Replica) FollowCapture(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return d.n.WaitApplied(ctx, d.Store, index)
+	return d.waitApplied(ctx, index)
 }
 
 // EnforceCapture returns once the log of a database has the capture setting of def, or a newer one.

@@ -18,7 +18,10 @@ func (d *Replica) Current(ctx context.Context) (err error) {
 	for began := time.Now(); ; d.forgetLeader() {
 		index, err := d.askCurrent(ctx)
 		if err == nil {
-			return d.n.WaitApplied(ctx, d.Store, index)
+			return d.waitApplied(ctx, index)
+		}
+		if d.Life.Err() != nil {
+			return failure.ErrReplicaClosed
 		}
 		if d.hopeless(ctx, began) {
 			return failure.ErrNoLeader
@@ -27,6 +30,14 @@ func (d *Replica) Current(ctx context.Context) (err error) {
 			return context.Cause(ctx)
 		}
 	}
+}
+
+// waitApplied is Set.WaitApplied that ends when the replica is closed, after which it applies nothing.
+func (d *Replica) waitApplied(ctx context.Context, index uint64) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	defer context.AfterFunc(d.Life, func() { cancel(failure.ErrReplicaClosed) })()
+	return d.n.WaitApplied(ctx, d.Store, index)
 }
 
 func (d *Replica) askCurrent(ctx context.Context) (index uint64, err error) {

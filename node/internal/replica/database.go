@@ -166,6 +166,13 @@ func (n *Set) openDatabase(ctx context.Context, def catalog.Database, role strin
 	member.Diverged = func() { n.diverge(&def, health, store.History()) }
 	member.Retain = n.Archiving.retain(def.ID)
 	member.Abstain = func(server string) bool { return n.Generations.MustAbstain(ctx, def.ID, server) }
+	member.StillVoters = func(voters []string) bool {
+		if !n.Generations.CatalogCaughtUp() {
+			return false
+		}
+		state, _ := n.Catalog.State()
+		return lifecycle.Group{Voters: voters, Wanted: state.ByID(def.ID).Voters}.Settled()
+	}
 	member.AppliedAt = func(ctx context.Context, server string) uint64 { return d.statusAt(ctx, server).Applied }
 	_ = stream.DiscardStaged(dir) // only wasted space; the next start tries again
 	founds := slices.Contains(def.Founders, n.ID)
@@ -385,13 +392,10 @@ func (d *Replica) AwaitOwn(ctx context.Context, index uint64) error {
 	if d.Store.Applied().Index >= index {
 		return nil
 	}
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	defer context.AfterFunc(d.Life, func() { cancel(errClosed) })()
 	ctx, stop := context.WithTimeoutCause(ctx, local.OwnPatience, errBehind)
 	defer stop()
-	err := d.n.WaitApplied(ctx, d.Store, index)
-	if errors.Is(err, room.ErrFull) || errors.Is(err, errClosed) || errors.Is(err, errBehind) {
+	err := d.waitApplied(ctx, index)
+	if errors.Is(err, room.ErrFull) || errors.Is(err, failure.ErrReplicaClosed) || errors.Is(err, errBehind) {
 		return nil
 	}
 	return err
@@ -411,6 +415,9 @@ func (d *Replica) commitOnce(ctx context.Context, c *graphstore.Commit) (commit.
 		return d.Door.Commit(ctx, c)
 	}
 	leader := d.n.LeaderOf(ctx, d.Placement())
+	if leader == d.n.ID && d.Life.Err() != nil { // it has been opened again
+		return commit.Applied{}, failure.ErrReplicaClosed
+	}
 	if leader == "" || leader == d.n.ID {
 		return commit.Applied{}, failure.ErrNoLeader
 	}

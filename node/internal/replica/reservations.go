@@ -30,7 +30,7 @@ func (r reservations) Reserve(ctx context.Context, want commit.Reservation) (gra
 			return grant, err
 		},
 		Release:     func(ctx context.Context) { r.Release(ctx, want.ID) },
-		WaitApplied: func(ctx context.Context, index uint64) error { return r.d.n.WaitApplied(ctx, r.d.Store, index) },
+		WaitApplied: r.d.waitApplied,
 	})
 }
 
