@@ -4,11 +4,16 @@ import "slices"
 
 func (c *client) finishRead(o *operation, r result, err error) map[int][]int64 {
 	var state map[int][]int64
-	if err == nil {
+	// A secondary that has crashed may be back at the state before the first commit, until it has caught up.
+	if err == nil && (!o.weak || !beforeFill(r)) {
 		state = o.db.state(r)
 	}
 	c.w.finish(o, outcomeOf(err), state)
 	return state
+}
+
+func beforeFill(r result) bool {
+	return len(r.rows[0]["lists"].([]any)) == 0 && len(integers(r.rows[0]["writes"])) == 0
 }
 
 func (c *client) weakRead(db *database, how string) *operation {
