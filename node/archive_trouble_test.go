@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/neo4j/neo4j-go-driver/v5/neo4j"
+
+	"graticule/node"
 )
 
 // The archives are at mount points, which stay as empty folders while their file system is away.
@@ -143,4 +145,42 @@ func TestReadOnlyInATransactionWaitsForTheArchive(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.do("system", alter)
+}
+
+// A new primary that loads from its region begins at a checkpoint, so only the old one has the log that is not archived.
+func TestArchiveHasNoGapAfterItsOnlyPrimaryMoves(t *testing.T) {
+	if simulated(t, TestArchiveHasNoGapAfterItsOnlyPrimaryMoves) {
+		return
+	}
+	s := startSite(t, func(cfg *node.Config) { cfg.Archives.Interval, cfg.ModeConstraint = time.Hour, "NONE" }, "eu", "us", "us")
+	dir := filepath.Join(t.TempDir(), "archive")
+	const statuses = "SHOW DATABASE orders YIELD currentStatus RETURN collect(currentStatus)"
+	s.do("system", "CREATE DATABASE orders TOPOLOGY 1 PRIMARY OPTIONS {allowedRegions: ['eu']} WAIT")
+	s.do("system", "ALTER DATABASE orders SET OPTION archiveURI 'file://%s'", dir)
+	s.flush("orders")
+	if err := os.Rename(dir, dir+".away"); err != nil {
+		t.Fatal(err)
+	}
+	for range 5 {
+		s.do("orders", "CREATE ()")
+	}
+	s.do("system", "ALTER DATABASE orders REMOVE OPTION allowedRegions")
+	s.do("system", "ALTER DATABASE orders SET TOPOLOGY 1 PRIMARY 1 SECONDARY WAIT")
+	for _, m := range s.members[1:] { // the secondary forgets its latest entries
+		m.stop()
+		s.start(m)
+		s.awaitReady(m)
+	}
+	s.awaits("system", statuses, "[[online online]]")
+	time.Sleep(5 * time.Second) // simulated; all see each other again
+	s.do("system", "ALTER DATABASE orders SET OPTION allowedRegions ['us']")
+	eventually(t, time.Minute, "an event says why the primary stays", func() bool {
+		return strings.Contains(s.do("system", "CALL dbms.cluster.events()"), "commits that the archive lacks")
+	})
+	if err := os.Rename(dir+".away", dir); err != nil {
+		t.Fatal(err)
+	}
+	s.awaits("system", statuses, "[[online online]]")
+	s.flush("orders")
+	s.awaits("system", "CALL dbms.archive.status() YIELD gaps RETURN size(gaps)", "[0]")
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/sync/errgroup"
 
+	"graticule/catalog"
 	"graticule/node/internal/archiver"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
@@ -52,6 +53,10 @@ func (n *Node) wireArchives() {
 	}
 	n.replicas.Archiving = replica.Archiving{
 		IdentityFile: n.cfg.Archives.IdentityFile, RetainLog: a.archiver.RetainLog,
+		Flush: func(ctx context.Context, def *catalog.Database) error {
+			_, err := a.archiver.Await(ctx, def, true)
+			return err
+		},
 		Attendants: []func(context.Context, *replica.Replica){a.archiver.Attend, a.standbys.Attend},
 	}
 	n.admin.Archives, n.admin.Standbys = &a.archiver, &a.standbys

@@ -27,6 +27,9 @@ func (w *world) settleWithin(limit time.Duration) {
 			}
 			return db.converged()
 		})
+		if err != nil && db.site.heldByArchive() {
+			err = within(convergence, db.converged)
+		}
 		if err != nil && db.mayStall && db.abstains() { // only now, because that usually passes
 			db.giveUp()
 		} else if err != nil {
@@ -48,6 +51,12 @@ func (w *world) settleWithin(limit time.Duration) {
 func (db *database) explainsStall() bool {
 	replicas, _ := db.replicas() // none is no explanation
 	return slices.ContainsFunc(replicas, func(r replica) bool { return r.status == "quarantined" && r.message != "" })
+}
+
+// heldByArchive reports whether an event says that a primary stays, for up to a minute, because an archive is behind.
+func (s *site) heldByArchive() bool {
+	r, err := s.system("CALL dbms.cluster.events()", nil)
+	return err == nil && strings.Contains(fmt.Sprint(r.rows), "it may have commits that the archive lacks")
 }
 
 // abstains reports whether a primary says that it does not vote, because its folder is old. That lasts if the folder is

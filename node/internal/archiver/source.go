@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"graticule/catalog"
@@ -30,7 +31,7 @@ const (
 	newMax = time.Minute
 )
 
-// replicaSource reads the log from its own replica, and what that lacks from the primaries. A secondary has only its
+// replicaSource reads the log from its own replica, and what that lacks from the others. A secondary has only its
 // latest entries, in memory.
 type replicaSource struct {
 	s *Service
@@ -67,16 +68,15 @@ func (r *replicaSource) Entries(ctx context.Context, from uint64, maxBytes int) 
 	}
 	var absent error
 	trimmed := errors.Is(err, replication.ErrCompacted)
-	for _, id := range r.d.Placement().Voters {
-		if id == r.s.ID {
-			continue
-		}
+	primaries := r.d.Placement().Voters
+	for _, id := range r.sources(primaries) {
 		switch entries, err := r.fetch(ctx, id, from, maxBytes); {
 		case err == nil:
 			r.lacking = time.Time{}
 			return entries, nil
 		case errors.Is(err, replication.ErrCompacted):
 			trimmed = true
+		case errors.Is(err, errLacks) && !slices.Contains(primaries, id): // and it never will have them
 		default:
 			absent = err
 		}
@@ -91,7 +91,22 @@ func (r *replicaSource) Entries(ctx context.Context, from uint64, maxBytes int) 
 	return nil, fmt.Errorf("read transaction %d from a primary: %w", from, errors.Join(absent, errNotYet))
 }
 
-var errNotYet = errors.New("none that answers has it")
+// sources returns the other servers that may have entries, the primaries first. The catalog no longer names a primary
+// that is leaving, which may be the only one with the log from before its successors' checkpoints.
+func (r *replicaSource) sources(primaries []string) []string {
+	ids := slices.Clone(primaries)
+	for _, m := range r.s.Members.Topology().Alive() {
+		if !slices.Contains(ids, m.ID) {
+			ids = append(ids, m.ID)
+		}
+	}
+	return slices.DeleteFunc(ids, func(id string) bool { return id == r.s.ID })
+}
+
+var (
+	errNotYet = errors.New("none that answers has it")
+	errLacks  = errors.New("it is behind")
+)
 
 // entriesRequest is the payload of opEntries. Offset continues an entry that is larger than a piece.
 type entriesRequest struct {
@@ -120,7 +135,7 @@ func (r *replicaSource) fetch(ctx context.Context, server string, from uint64, m
 		data, more = append(data, piece.Data...), piece.More
 	}
 	if len(data) == 0 {
-		return nil, errors.New("it is behind")
+		return nil, errLacks
 	}
 	return archive.DecodeEntries(data, from)
 }
@@ -135,11 +150,15 @@ func (s *Service) serveEntries(_ context.Context, req peer.Request) (any, error)
 	switch def := state.ByID(req.Database); {
 	case def.Role(req.From) == "" || state.Excludes(def, req.From):
 		return nil, errors.New("the database has no replica on the server that asks")
-	case d == nil || d.Group == nil || d.Group.Committed() < want.From:
+	case d == nil || d.Group != nil && d.Group.Committed() < want.From,
+		d.Group == nil && d.Lagging(): // cut off, it may not know yet that its history has diverged
 		return entriesPiece{}, nil
 	}
-	entries, err := d.Group.Entries(want.From, min(want.MaxBytes, pieceMax))
-	if err != nil {
+	var entries []replication.Entry
+	var err error
+	if limit := min(want.MaxBytes, pieceMax); d.Group == nil {
+		entries, _ = d.Feed.Relay().Entries(want.From, limit) // what it lacks, the primaries may have
+	} else if entries, err = d.Group.Entries(want.From, limit); err != nil {
 		return entriesPiece{Trimmed: true}, ignore(err, replication.ErrCompacted)
 	}
 	if last := len(entries) - 1; last > 0 && len(entries[last].Data) > pieceMax {

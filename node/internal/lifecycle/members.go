@@ -12,6 +12,8 @@ type Group struct {
 	Answering  []string // servers that run the group now
 	Preloading []string // wanted servers that cannot join yet
 	CaughtUp   []string // learners that may vote
+
+	Unarchived bool // the database's archive lacks entries that are older than the leader's log
 }
 
 // Verb is a kind of membership change.
@@ -25,6 +27,7 @@ const (
 	Remove     Verb = "remove"
 	HandOver   Verb = "hand over to" // only the next leader can remove this one
 	Blocked    Verb = "blocked"
+	Archive    Verb = "archive the log of" // before it leaves: a new primary begins at a checkpoint
 )
 
 // Change is the result of NextChange.
@@ -63,6 +66,8 @@ func NextChange(g Group) Change {
 	switch {
 	case !Quorate(rest, g.Answering), !Quorate(g.Wanted, g.Answering) && slices.Contains(g.Answering, next):
 		return Change{Blocked, next}
+	case next != g.Leader && g.Unarchived && slices.Contains(g.Answering, next):
+		return Change{Archive, next}
 	case next != g.Leader:
 		return Change{Remove, next}
 	}

@@ -64,3 +64,13 @@ func TestLearnersWaitOrLeave(t *testing.T) {
 		t.Errorf("while the newcomer preloads: %v", NextChange(g))
 	}
 }
+
+func TestAPrimaryStaysForTheArchiveIfItAnswers(t *testing.T) {
+	g := Group{Leader: "b", Voters: subset(7), Wanted: []string{"b"}, Answering: []string{"a", "b"}, Unarchived: true}
+	if got := NextChange(g); got != (Change{Remove, "c"}) {
+		t.Errorf("with one that is away: %v", got)
+	}
+	if g.Voters = subset(3); NextChange(g) != (Change{Archive, "a"}) {
+		t.Errorf("with one that answers: %v", NextChange(g))
+	}
+}

@@ -45,8 +45,9 @@ func (n *Set) MembersOf(ctx context.Context, d *catalog.Database) []string {
 // tendMembers lets the leader bring the group's members to what the catalog wants.
 func (d *Replica) tendMembers(ctx context.Context) {
 	var reported lifecycle.Change
+	var wait archiveWait
 	for local.Sleep(ctx, idle.UntilTick(local.LookAgain)) {
-		last, err := d.tendOnce(ctx)
+		last, err := d.tendOnce(ctx, &wait)
 		if err != nil && ctx.Err() == nil {
 			d.n.Log.Warn("change the primaries", "database", d.Def.Name, "error", err)
 		}
@@ -58,12 +59,14 @@ func (d *Replica) tendMembers(ctx context.Context) {
 				Message: fmt.Sprintf("%s keeps its primary: too few of the others answer to form a quorum without it", name),
 			})
 		}
-		reported = last
+		if reported = last; last.Verb != lifecycle.Archive {
+			wait = archiveWait{}
+		}
 	}
 }
 
 // tendOnce makes the changes that are possible now, if this server leads, and returns the last that it planned.
-func (d *Replica) tendOnce(ctx context.Context) (c lifecycle.Change, err error) {
+func (d *Replica) tendOnce(ctx context.Context, wait *archiveWait) (c lifecycle.Change, err error) {
 	for err == nil && ctx.Err() == nil && d.LeadsHere() {
 		state, _ := d.n.Catalog.State()
 		def := state.Database(d.Def.Name)
@@ -79,6 +82,7 @@ func (d *Replica) tendOnce(ctx context.Context) (c lifecycle.Change, err error) 
 			return lifecycle.Change{}, nil
 		}
 		d.probe(ctx, &g)
+		g.Unarchived = d.unarchived(wait)
 		switch c = lifecycle.NextChange(g); c.Verb {
 		case lifecycle.AddLearner:
 			err = d.Group.AddLearner(c.Server)
@@ -88,6 +92,9 @@ func (d *Replica) tendOnce(ctx context.Context) (c lifecycle.Change, err error) 
 			err = d.Group.RemoveMember(c.Server)
 		case lifecycle.HandOver:
 			return c, d.Group.StepDownTo(c.Server)
+		case lifecycle.Archive:
+			d.awaitArchive(ctx, def, c.Server, wait)
+			return c, nil
 		default:
 			return c, nil
 		}

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"graticule/catalog"
 	"graticule/graphstore"
 	"graticule/node/internal/peer"
 	"graticule/node/internal/peerauth"
@@ -33,6 +34,8 @@ type Archiving struct {
 	IdentityFile string
 	// RetainLog is consensus.Config.Retain by database id.
 	RetainLog func(database string) (after uint64, bytes int64)
+	// Flush uploads at once, and waits until the archive has all commits so far. It is set together with RetainLog.
+	Flush func(context.Context, *catalog.Database) error
 	// Attendants run beside each open replica. Its store is closed only after they have returned.
 	Attendants []func(context.Context, *Replica)
 
