@@ -97,6 +97,16 @@ func (d *detector) successorOf(id string) string {
 	return d.successors[id]
 }
 
+// downFor returns for how long a server has been down; 0 if it is up.
+func (d *detector) downFor(id string) time.Duration {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if o := d.servers[id]; o != nil && o.down {
+		return o.lasted
+	}
+	return 0
+}
+
 // liveness lists the servers that are not stable. With a negative grace period none is ever lost or held down.
 func (d *detector) liveness(grace time.Duration) map[string]catalog.Liveness {
 	d.mu.Lock()

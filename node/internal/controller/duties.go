@@ -15,6 +15,12 @@ import (
 	"graticule/replication"
 )
 
+const (
+	holdsTriggers = "it has triggers to run, which are still running or wait for their database to take writes"
+	// triggerPatienceMin is how long an unreachable server with triggers is waited for if the grace period is shorter, or off.
+	triggerPatienceMin = time.Minute
+)
+
 // firstRoles are the built-in roles, with which a cluster begins.
 func firstRoles() []*catalog.Role {
 	var out []*catalog.Role
@@ -56,8 +62,13 @@ func (n *Controller) emptied(ctx context.Context, s *catalog.State, srv *catalog
 		}
 		return false
 	}
-	if slices.Contains(n.Unavailable(s), srv.ID) {
-		return true
+	return n.idle(ctx, s, srv, slices.Contains(n.Unavailable(s), srv.ID))
+}
+
+// idle tells whether a server that no database needs has closed its replicas and run its triggers, or counts as dead.
+func (n *Controller) idle(ctx context.Context, s *catalog.State, srv *catalog.Server, unreachable bool) bool {
+	if unreachable {
+		return !n.mayReturnWithTriggers(s, srv)
 	}
 	st := n.Replicas.LocalStatus()
 	if srv.ID != n.ID {
@@ -72,15 +83,33 @@ func (n *Controller) emptied(ctx context.Context, s *catalog.State, srv *catalog
 		}
 	}
 	if st[local.SystemGroup].Triggers > 0 { // they are only in its memory, and a dropped server can run none
-		n.explainDeallocating(ctx, s, srv, "", "it has triggers to run, which wait while their database takes no writes")
+		n.explainDeallocating(ctx, s, srv, "", holdsTriggers)
 		return false
 	}
 	return true
 }
 
+// mayReturnWithTriggers tells whether an unreachable server was seen with triggers to run, and may only be paused or cut
+// off. It goes by the event log, since that server may itself have been the leader that saw them.
+func (n *Controller) mayReturnWithTriggers(s *catalog.State, srv *catalog.Server) bool {
+	message := staysDeallocating(srv, holdsTriggers)
+	if !slices.ContainsFunc(s.Events, func(e catalog.Event) bool { return e.Message == message }) {
+		return false
+	}
+	if n.detector.downFor(srv.ID) < max(n.gracePeriod(s), triggerPatienceMin) && n.detector.successorOf(srv.ID) == "" {
+		return true
+	}
+	n.Log.Warn("an unreachable server is no longer waited for; triggers that it has not run may be lost", "server", srv.Name)
+	return false
+}
+
+func staysDeallocating(srv *catalog.Server, reason string) string {
+	return srv.Name + " stays Deallocating: " + reason
+}
+
 // explainDeallocating records once why a server is not Deallocated yet. The database may be "".
 func (n *Controller) explainDeallocating(ctx context.Context, s *catalog.State, srv *catalog.Server, database, reason string) {
-	r := catalog.Repair{Move: catalog.Move{Database: database}, Reason: srv.Name + " stays Deallocating: " + reason}
+	r := catalog.Repair{Move: catalog.Move{Database: database}, Reason: staysDeallocating(srv, reason)}
 	if events := blockedEvents(s, r, time.Now().UnixNano()); len(events) > 0 {
 		_ = n.commit(ctx, catalog.Command{Events: events}) // the next round tries again
 	}
