@@ -54,10 +54,15 @@ func readArchivedSystem(ctx context.Context, a *archive.Archive, until archive.U
 			return archive.Base{}, nil, fmt.Errorf("archive %s: %w", a, err)
 		}
 	}
+	content, err := readSystemBase(ctx, a, bases[0], keys)
+	return bases[0], content, err
+}
+
+func readSystemBase(ctx context.Context, a *archive.Archive, b archive.Base, keys backup.Identities) ([]byte, error) {
 	var content []byte
-	err = a.ReadBase(ctx, bases[0], keys, nil, func(r io.Reader) (err error) {
+	err := a.ReadBase(ctx, b, keys, nil, func(r io.Reader) (err error) {
 		content, err = backup.ReadDocument(r, export.FileName, export.MaxSize)
 		return err
 	})
-	return bases[0], content, err
+	return content, err
 }

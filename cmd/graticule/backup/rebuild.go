@@ -32,13 +32,14 @@ type seed struct {
 	taken    time.Time // of a backup
 	doubt    error     // why it may not be the newest backup
 	short    string    // why it may lack commits from before --until
+	whole    bool      // the archive is silent only because its database was stopped
 }
 
 func (o *restoreOptions) backedUpCluster(ctx context.Context) (*source, error) {
 	if o.point.Txn != 0 {
 		return nil, fmt.Errorf("--until %q: expected a time such as 2026-03-01T12:00:00Z, since %s is no archive", o.until, o.from)
 	}
-	newest, err := o.newestBackups(ctx)
+	newest, err := o.newestBackups(ctx, true)
 	if err != nil {
 		return nil, err
 	}
@@ -62,8 +63,9 @@ func (o *restoreOptions) backedUpCluster(ctx context.Context) (*source, error) {
 	return from, nil
 }
 
-// newestBackups returns each database's newest backup up to --until.
-func (o *restoreOptions) newestBackups(ctx context.Context) (map[string]seed, error) {
+// newestBackups returns each database's newest backup up to --until. With byName, the very time in the name of a file
+// selects it, whatever it holds.
+func (o *restoreOptions) newestBackups(ctx context.Context, byName bool) (map[string]seed, error) {
 	folder, err := objectstore.OpenFolder(ctx, o.from)
 	if err != nil {
 		return nil, err
@@ -78,6 +80,10 @@ func (o *restoreOptions) newestBackups(ctx context.Context) (map[string]seed, er
 			continue
 		}
 		s := seed{location: folder.Locate(f.name), taken: f.taken}
+		if named := byName && f.named.Equal(o.point.Time); !named && o.passesUntil(ctx, s) {
+			_, _ = fmt.Fprintf(o.log, "%s is ignored: it has commits from after %s\n", s.location, o.point)
+			continue
+		}
 		other := func(g file) bool { return g.database == f.database && g.name != f.name }
 		if o.until == "" && time.Until(f.taken) > clockSlack && slices.ContainsFunc(files, other) {
 			s.doubt = fmt.Errorf("%s is dated in the future, so it may not be the newest backup: "+
@@ -86,6 +92,20 @@ func (o *restoreOptions) newestBackups(ctx context.Context) (map[string]seed, er
 		newest[f.database] = s
 	}
 	return newest, err
+}
+
+// passesUntil reports whether a backup is known to have commits after --until, although its name is not later. That has
+// only whole seconds, and is by another clock.
+func (o *restoreOptions) passesUntil(ctx context.Context, file seed) bool {
+	if o.until == "" || o.point.Time.Sub(file.taken) > clockSlack {
+		return false
+	}
+	meta, err := o.readMeta(ctx, file.location)
+	if err != nil {
+		_, _ = fmt.Fprintf(o.log, "warning: %s may have commits from after %s, but cannot be read here: %v\n",
+			file.location, o.point, err)
+	}
+	return err == nil && meta.Time.After(o.point.Time)
 }
 
 // archivedCluster returns the cluster as the archive of its system database describes it at --until. A database comes
@@ -102,9 +122,16 @@ func (o *restoreOptions) archivedCluster(ctx context.Context, a *archive.Archive
 	if from.system, err = export.Decode(content); err != nil {
 		return nil, err
 	}
-	if from.seeds, err = o.newestBackups(ctx); err != nil {
+	if from.seeds, err = o.newestBackups(ctx, false); err != nil {
 		return nil, err
 	}
+	bases, err := a.Bases(ctx)
+	if err != nil {
+		return nil, err
+	}
+	bases = slices.DeleteFunc(bases, func(b archive.Base) bool { return b.Index >= base.Index })
+	slices.Reverse(bases)
+	earlier := &past{o, a, slices.Insert(bases, 0, base), [][]export.Database{from.system.Databases}}
 	for _, d := range from.system.Databases {
 		uri, why := cmp.Or(d.Standby.PullURI, d.Archive.URI), "it was not archived"
 		if uri != "" {
@@ -119,13 +146,18 @@ func (o *restoreOptions) archivedCluster(ctx context.Context, a *archive.Archive
 					d.Name, o.point, archive.FormatTime(file.taken))
 				from.seeds[d.Name] = file
 			}
+		case why == "" && d.Offline && o.until != "":
+			from.seeds[d.Name] = earlier.stoppedSeed(ctx, d, uri)
 		case why == "":
 			from.seeds[d.Name] = seed{location: uri, archive: true}
 		case backedUp && o.ofAnotherHistory(ctx, d, file.location):
 			delete(from.seeds, d.Name)
 			from.skippable[d.Name] = fmt.Sprintf("%s, and %s is from before it was replaced or recreated", why, file.location)
 		case backedUp:
-			_, _ = fmt.Fprintf(out, "%s: its backup is used, because %s\n", d.Name, why)
+			_, _ = fmt.Fprintf(out, "%s: its backup is used, because %s; it lacks what was committed after %s\n",
+				d.Name, why, archive.FormatTime(file.taken))
+			file.short = earlier.newerArchive(ctx, d, file)
+			from.seeds[d.Name] = file
 		default:
 			from.skippable[d.Name] = why
 		}

@@ -184,7 +184,8 @@ func (o *restoreOptions) restoreDatabase(
 		_, _ = fmt.Fprintf(out, "%s: set archiveRecipients and archiveRetention with it; they were %q and %s\n",
 			d.Name, d.Archive.Recipients, cmp.Or(d.Archive.Retention, catalog.DefaultRetention))
 	}
-	if d.Offline { // which is why its archive was silent
+	if from.whole && len(short) > 0 {
+		_, _ = fmt.Fprintf(out, "%s: that is because it was stopped, and its archive reaches the stop\n", d.Name)
 		short = nil
 	}
 	return append(shortfalls, short...), nil

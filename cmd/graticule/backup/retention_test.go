@@ -68,7 +68,7 @@ func TestBackupsNamedByAClockThatWasAhead(t *testing.T) {
 		}
 	}
 	newest := func() seed {
-		seeds, err := (&restoreOptions{from: dir, log: io.Discard}).newestBackups(t.Context())
+		seeds, err := (&restoreOptions{from: dir, log: io.Discard}).newestBackups(t.Context(), true)
 		if err != nil {
 			t.Fatal(err)
 		}
