@@ -109,6 +109,12 @@ func (h *host) Begin(ctx context.Context) (exec.InnerTransaction, error) {
 		t.inner.mu.Unlock()
 		return nil, errPrivate
 	}
+	if t.inner.begun == 0 && !t.db.Replica.LeadsHere() { // of dynamic Cypher, which can run again only until now
+		if err := t.confirmSnapshot(); err != nil {
+			t.inner.mu.Unlock()
+			return nil, err
+		}
+	}
 	if t.history.enabled { // what it commits stays
 		t.history.disable()
 	}

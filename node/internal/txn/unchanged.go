@@ -58,9 +58,15 @@ func (t *Local) catchUp() error {
 // confirmUnchanged checks the snapshot of updates that have changed nothing. After graphstore.ErrConflict they run
 // again, and pass without another round trip.
 func (t *Local) confirmUnchanged() error {
+	if t.innerBegun() > 0 { // it was confirmed before the first
+		return nil
+	}
+	return t.confirmSnapshot()
+}
+
+func (t *Local) confirmSnapshot() error {
 	all := t.sharers()
-	if t.store == nil || t.innerBegun() > 0 ||
-		!slices.ContainsFunc(all, func(tx *Local) bool { return tx.freshness.required }) {
+	if t.store == nil || !slices.ContainsFunc(all, func(tx *Local) bool { return tx.freshness.required }) {
 		return nil
 	}
 	if err := t.catchUp(); err != nil {

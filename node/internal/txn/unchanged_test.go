@@ -102,3 +102,18 @@ func TestUpdatesWithoutAChangeEndBesideWriters(t *testing.T) {
 	}
 	clients.Wait()
 }
+
+func TestALargeUpdateWithoutAChangeIsConfirmedBeforeItsRowsAreShown(t *testing.T) {
+	f, _ := behind(t, "CREATE (:Unrelated)")
+	f.auto(counter)
+	tx := f.beginStrictUpdates(AutoCommit)
+	defer tx.Rollback(nil)
+	r, err := f.start(tx, "UNWIND range(1, 12000) AS i MERGE (c:C) RETURN i")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer r.Close()
+	if commits, err := r.(Buffered).CommitsBefore(1000); !commits || err != nil {
+		t.Errorf("its client would see rows of an outdated snapshot: %v, %v", commits, err)
+	}
+}

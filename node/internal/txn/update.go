@@ -131,6 +131,11 @@ func (u *update) CommitsBefore(limit int64) (bool, error) {
 // only with the same rows, and drivers do not retry auto-commit statements.
 func (u *update) protect() error {
 	t := u.tx
+	if !t.Written() && !t.read.atLeader && !t.read.current {
+		if err := t.confirmUnchanged(); err != nil {
+			return err
+		}
+	}
 	for reruns := 0; reruns < contention.RerunsMax && t.innerBegun() == 0 && !t.protect(); reruns++ {
 		t.Activity.Rerun()
 		u.abandon()
