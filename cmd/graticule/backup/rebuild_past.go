@@ -64,8 +64,9 @@ func (p *past) stoppedSeed(ctx context.Context, d export.Database, uri string) s
 		return s
 	}
 	var stopped time.Time // at the latest
+	dated := false
 	for at, then := range p.of(ctx, d) {
-		if !then.Offline {
+		if dated = !then.Offline; dated {
 			break
 		}
 		if stopped = at; !at.After(status.Time) {
@@ -75,6 +76,9 @@ func (p *past) stoppedSeed(ctx context.Context, d export.Database, uri string) s
 	if !reaches(status, statusStored(ctx, uri, a), stopped) {
 		s.short = fmt.Sprintf("%s may lack commits from before %s: it was stopped by %s, and its archive is not known "+
 			"to reach that", d.Name, p.o.point, archive.FormatTime(stopped))
+		if !dated {
+			s.short += "; the archive of system does not tell how much earlier it was stopped"
+		}
 		return s
 	}
 	// With a later commit the restore does not meet the silence, so a doubt has another cause.
