@@ -149,7 +149,8 @@ func (c *commander) copies(state *catalog.State, d *catalog.Database, st map[str
 			}
 		case cs.Restored:
 			message = "This primary runs on an older copy of its data folder, and votes only after it has caught up with a " +
-				"leader: start the other primaries, or see dbms.cluster.clone_name"
+				"leader: start the other primaries, also those of system. If all are up, see dbms.recreateDatabase; " +
+				"for a copy of a cluster, dbms.cluster.clone_name"
 		case cs.Status == replica.Leaderless:
 			message = "This primary knows no leader and takes no writes: a majority of the primaries must reach each other"
 		case cs.Halted:
