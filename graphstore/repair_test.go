@@ -141,7 +141,8 @@ func TestEachTableIsRepairedFromThePages(t *testing.T) {
 			noError(t, p.open())
 			file := p.files("*.sst")[i]
 			noError(t, damage(file))
-			if err := p.scrub(); !errors.Is(err, ErrDamaged) {
+			// Pebble reads the tables after Open for its statistics, so the repair may be over before the scrub begins.
+			if err := p.scrub(); err != nil && !errors.Is(err, ErrDamaged) {
 				t.Fatalf("%s %s: the scrub gave %v", file, name, err)
 			}
 			if d := p.await(Repaired); !strings.Contains(d.Err.Error(), file) {
