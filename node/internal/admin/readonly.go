@@ -24,9 +24,8 @@ func (d *Draft) enforceReadOnly(ctx context.Context, n *Service) error {
 		if !s.out.fences {
 			continue
 		}
-		// A stopped database has no transactions, and whoever starts it has seen the access mode.
 		def := d.state.ByID(s.out.database.ID)
-		if !def.ReadOnly || def.Offline || def.IsStandby() {
+		if !def.ReadOnly || def.IsStandby() {
 			continue
 		}
 		switch err := n.Replicas.AwaitSeal(ctx, def); {

@@ -28,6 +28,9 @@ var ErrCannotConfirm = errors.New("the format level is too low")
 // AwaitSeal returns once the log of a database has the seal of def, so that it takes no further commit. One replica
 // proves that. The other live ones get a moment too, so that reads which follow see the last commit on any of them.
 func (n *Set) AwaitSeal(ctx context.Context, def *catalog.Database) error {
+	if def.Offline {
+		return n.awaitStopped(ctx, def)
+	}
 	holders := def.Holders()
 	if state, _ := n.Catalog.State(); state.Level() < replication.Level4 {
 		if def.Seal == 0 || !slices.Contains(holders, n.ID) {
@@ -55,6 +58,30 @@ func (n *Set) AwaitSeal(ctx context.Context, def *catalog.Database) error {
 		return errors.New("no replica has applied it; a quorum of the primaries must be up and have free disk space")
 	}
 	return nil
+}
+
+// awaitStopped is AwaitSeal for a stopped database, whose log takes no seal. Servers that have not heard of the stop go on
+// committing, unless so many have closed their replica that no quorum is left. Those open it with the new access mode.
+func (n *Set) awaitStopped(ctx context.Context, def *catalog.Database) error {
+	ctx, cancel := context.WithTimeout(ctx, leaderPatience)
+	defer cancel()
+	for index := n.Catalog.Applied().Index; ; {
+		closed := 0
+		for server, all := range n.Statuses(ctx) {
+			if _, open := all[def.ID]; !open && def.Role(server) == "primary" && all[local.SystemGroup].Applied >= index {
+				closed++
+			}
+		}
+		switch {
+		case 2*closed >= len(def.Voters):
+			return nil
+		case local.Sleep(ctx, pause()):
+		case n.FormatLevel() < replication.Level4:
+			return ErrCannotConfirm
+		default:
+			return errors.New("it is stopped, but too few of its primaries have confirmed that")
+		}
+	}
 }
 
 func awaitSealRequest(def *catalog.Database) peer.Request {
