@@ -38,9 +38,9 @@ func (f *followers) closed(id raft.ServerID, p *pipeline) {
 	}
 }
 
-// streaming reports whether the way to a member is open.
-func (f *followers) streaming(id raft.ServerID) bool {
+// reached reports whether the way to a member is open, and it has answered that an index is committed.
+func (f *followers) reached(id raft.ServerID, index uint64) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.ways[id] != nil
+	return f.ways[id] != nil && f.ways[id].known.Load() >= index
 }

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"graticule/replication"
 )
 
 // transferPoll is how often a leader looks whether what holds up a barrier or a transfer is over.
@@ -42,14 +44,14 @@ func (g *Group) becomeReady() {
 // transfers remembers the failed leadership transfers. The zero value is ready.
 //
 // A transfer to a member that lags leaves a request in the queue of its sender, which has room for one. While the sender
-// waits for the member or sends it a snapshot, a second transfer blocks on that queue without a timeout, and raft refuses
+// waits for the member, for its disk, or sends it a snapshot, a second transfer blocks on that queue without a timeout, and raft refuses
 // all proposals meanwhile.
 type transfers struct {
-	mu     sync.Mutex               // held during a transfer
-	failed map[raft.ServerID]uint64 // the term of the last failure; each term has new senders
+	mu     sync.Mutex                             // held during a transfer
+	failed map[raft.ServerID]replication.Position // the end of the log at the last failure; each term has new senders
 }
 
-// transferTo hands leadership to a member. After a failure it does so only once entries stream to that member again.
+// transferTo hands leadership to a member. After a failure it does so only once that member has caught up.
 func (g *Group) transferTo(id raft.ServerID) error {
 	t := &g.transfers
 	for !t.mu.TryLock() { // its holder waits for the network
@@ -59,7 +61,7 @@ func (g *Group) transferTo(id raft.ServerID) error {
 	}
 	defer t.mu.Unlock()
 	term, until := g.raft.CurrentTerm(), time.Now().Add(heartbeatTimeout(g.elector.distance()))
-	for t.failed[id] == term && !g.followers.streaming(id) {
+	for failed := t.failed[id]; failed.Term == term && !g.followers.reached(id, failed.Index); {
 		if time.Now().After(until) || !g.pause(transferPoll) {
 			return errStillBehind
 		}
@@ -67,9 +69,9 @@ func (g *Group) transferTo(id raft.ServerID) error {
 	err := g.await(context.Background(), g.raft.LeadershipTransferToServer(id, raft.ServerAddress(id)))
 	if err != nil {
 		if t.failed == nil {
-			t.failed = map[raft.ServerID]uint64{}
+			t.failed = map[raft.ServerID]replication.Position{}
 		}
-		t.failed[id] = term
+		t.failed[id] = replication.Position{Term: term, Index: g.raft.LastIndex()}
 	}
 	return err
 }
