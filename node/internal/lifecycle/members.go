@@ -62,16 +62,19 @@ func NextChange(g Group) Change {
 	}
 	// Silent ones go first: while they count, each live one that leaves may cost the majority.
 	next := slices.Concat(without(leaving, g.Answering...), without(leaving, g.Leader), leaving)[0]
-	rest := without(g.Voters, next)
+	rest, answers := without(g.Voters, next), slices.Contains(g.Answering, next)
+	// Each leader times its own wait for the archive, so one that leaves hands over first and the wait is not repeated.
+	needed := g.Unarchived && answers
 	switch {
-	case !Quorate(rest, g.Answering), !Quorate(g.Wanted, g.Answering) && slices.Contains(g.Answering, next):
+	case !Quorate(rest, g.Answering), !Quorate(g.Wanted, g.Answering) && answers:
 		return Change{Blocked, next}
-	case next != g.Leader && g.Unarchived && slices.Contains(g.Answering, next):
+	case needed && slices.Contains(g.Wanted, g.Leader):
 		return Change{Archive, next}
-	case next != g.Leader:
+	case !needed && next != g.Leader:
 		return Change{Remove, next}
 	}
-	return Change{HandOver, rest[slices.IndexFunc(rest, func(id string) bool { return slices.Contains(g.Answering, id) })]}
+	successors := without(without(g.Voters, leaving...), without(g.Voters, g.Answering...)...)
+	return Change{HandOver, successors[0]}
 }
 
 // Quorate reports whether a majority of the voters answers.

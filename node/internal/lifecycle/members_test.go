@@ -15,14 +15,15 @@ func subset(bits int) (ids []string) {
 }
 
 // Every group of up to five servers that has a quorum keeps it on the way to any wanted voters, and gets there when
-// the newcomers and a majority of the wanted ones answer.
+// the newcomers and a majority of the wanted ones answer. An archive that stays behind is waited for at most once.
 func TestMembershipChangesKeepTheQuorum(t *testing.T) {
-	for bits := range 1 << 15 {
+	for bits := range 1 << 16 {
 		g := Group{Leader: "a", Voters: subset(bits | 1), Wanted: subset(bits >> 5), Answering: subset(bits>>10 | 1)}
 		if g.CaughtUp = g.Answering; !Quorate(g.Voters, g.Answering) {
 			continue
 		}
-		start, c := g, NextChange(g)
+		g.Unarchived = bits>>15 == 1
+		start, c, waits := g, NextChange(g), 0
 		for steps := 0; c.Verb != Nothing && c.Verb != Blocked; steps, c = steps+1, NextChange(g) {
 			switch c.Verb {
 			case AddLearner:
@@ -32,10 +33,12 @@ func TestMembershipChangesKeepTheQuorum(t *testing.T) {
 			case Remove:
 				g.Voters, g.Learners = without(g.Voters, c.Server), without(g.Learners, c.Server)
 			case HandOver:
-				g.Leader = c.Server
+				g.Leader, g.Unarchived = c.Server, start.Unarchived
+			case Archive:
+				g.Unarchived, waits = false, waits+1
 			}
 			leads := slices.Contains(g.Voters, g.Leader) && slices.Contains(g.Answering, g.Leader)
-			if !leads || !Quorate(g.Voters, g.Answering) || steps > 20 {
+			if !leads || !Quorate(g.Voters, g.Answering) || steps > 20 || waits > 1 {
 				t.Fatalf("%+v becomes %+v by %v", start, g, c)
 			}
 		}
@@ -72,5 +75,15 @@ func TestAPrimaryStaysForTheArchiveIfItAnswers(t *testing.T) {
 	}
 	if g.Voters = subset(3); NextChange(g) != (Change{Archive, "a"}) {
 		t.Errorf("with one that answers: %v", NextChange(g))
+	}
+}
+
+func TestALeaderThatLeavesLetsItsSuccessorWaitForTheArchive(t *testing.T) {
+	g := Group{Leader: "b", Voters: subset(7), Wanted: []string{"c"}, Answering: subset(7), Unarchived: true}
+	if got := NextChange(g); got != (Change{HandOver, "c"}) {
+		t.Errorf("the leader that leaves: %v", got)
+	}
+	if g.Leader = "c"; NextChange(g) != (Change{Archive, "a"}) {
+		t.Errorf("its successor: %v", NextChange(g))
 	}
 }
