@@ -49,6 +49,9 @@ func running() []*exec.Procedure {
 	for name, mode := range map[string]string{"apoc.cypher.runMany": "WRITE", "apoc.cypher.runManyReadOnly": "READ"} {
 		out = append(out, procedure(mode, name+"(statement :: STRING, params :: MAP, config = {} :: MAP) :: (row :: INTEGER, result :: MAP)", "Runs statements that end with a semicolon and a line break, one after another.", runMany))
 	}
+	for _, p := range out {
+		p.Dynamic = p.Mode == "WRITE"
+	}
 	return append(out,
 		procedure("DEFAULT", "apoc.util.sleep(duration :: INTEGER)", "Waits for so many milliseconds.", sleep),
 		procedure("DEFAULT", "apoc.util.validate(predicate :: BOOLEAN, message :: STRING, params :: LIST<ANY>)", "Fails with a message when the condition is true.",

@@ -29,6 +29,7 @@ type Plan struct {
 	Params  []string // parameters the query names
 	serial  bool     // it has parts that go by the order of rows
 	Batches bool     // it commits transactions of its own: it runs once
+	Dynamic bool     // it calls a Procedure that is Dynamic
 	Alone   bool     // it has CALL … IN TRANSACTIONS: it runs outside any transaction of the client
 	Manages bool     // it calls a procedure of mode DBMS
 	Calls   []Call   // of procedures, and of functions that may read the whole graph
@@ -88,7 +89,7 @@ func CompileOuter(s *ast.Statement, cut *fragment.Statement, lib Library) (p *Pl
 	}
 	q := c.query(plan.Root, false)
 	p = &Plan{version: s.Version, Batches: c.batches || c.alone, Alone: c.alone, serial: c.Serial || c.Writes || c.alone, query: q, width: c.Width + 1, Columns: q.columns, Reads: c.reads, Writes: c.Writes, Manages: c.manages, prepare: c.prepare}
-	p.independent = c.independent()
+	p.independent, p.Dynamic = c.independent(), c.dynamic
 	if cut == nil && q.keepsNothing() {
 		p.idle, q.chains[0].reusable = &sync.Pool{New: func() any { return new(execution) }}, true
 	}
@@ -313,6 +314,7 @@ type compiler struct {
 	manages      bool
 	alone        bool     // there is a CALL … IN TRANSACTIONS
 	batches      bool     // there is a procedure that commits transactions of its own
+	dynamic      bool     // there is one that runs updates given as text
 	stepwise     bool     // see Library
 	batchClauses int      // IN TRANSACTIONS compiled so far
 	cutting      *cutting // nil unless in the outer scope of a composite database

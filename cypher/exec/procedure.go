@@ -25,6 +25,7 @@ type Procedure struct {
 	Optional                           int      // how many trailing inputs may be left out
 	Outputs                            []string
 	Batches                            bool // commits transactions of its own
+	Dynamic                            bool // runs updates given as text, which may have batches
 	Call                               func(c *ProcedureContext, args []graph.Value) ([][]graph.Value, error)
 
 	// Stream, if set, is used instead of Call. It passes rows to emit as it makes them, may reuse a row afterwards,
@@ -162,7 +163,7 @@ func (c *compiler) callProcedure(cl *ast.CallProcedure, standalone bool) (stage,
 		e.Detail = "ProcedureNotFound"
 		panic(eval.Failure{Err: e}) // Neo4j names no place
 	}
-	c.batches = c.batches || p.Batches
+	c.batches, c.dynamic = c.batches || p.Batches, c.dynamic || p.Dynamic
 	c.manages = c.manages || p.Mode == "DBMS"
 	var args []eval.Expr
 	if cl.HasArgs {

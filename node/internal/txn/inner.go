@@ -16,10 +16,11 @@ type host Local
 
 // innerState is what the transactions of CALL IN TRANSACTIONS share. Several may run at once.
 type innerState struct {
-	mu      sync.Mutex // also guards the outer transaction's history, contender and position while they run
-	begun   int
-	refused bool // one was asked for in a shared queue
-	retries contention.Retries
+	mu        sync.Mutex // also guards the outer transaction's history, contender and position while they run
+	begun     int
+	refused   bool // one was asked for in a shared queue or a replay
+	replaying bool // earlier statements are being repeated
+	retries   contention.Retries
 }
 
 func (h *host) MayExecute(function string) error { return h.Grants.MayExecute(function) }
@@ -104,16 +105,11 @@ func (h *host) Begin(ctx context.Context) (exec.InnerTransaction, error) {
 		return nil, err
 	}
 	t.inner.mu.Lock()
-	if u := t.update; u != nil && u.queue != nil && !u.queue.private { // a batch is run again for the sake of others
+	// A queue's batch is run again for the sake of others, and a replay may be discarded.
+	if u := t.update; t.inner.replaying || u != nil && u.queue != nil && !u.queue.private {
 		t.inner.refused = true
 		t.inner.mu.Unlock()
 		return nil, errPrivate
-	}
-	if t.inner.begun == 0 && !t.db.Replica.LeadsHere() { // of dynamic Cypher, which can run again only until now
-		if err := t.confirmSnapshot(); err != nil {
-			t.inner.mu.Unlock()
-			return nil, err
-		}
 	}
 	if t.history.enabled { // what it commits stays
 		t.history.disable()

@@ -54,8 +54,8 @@ func (t *Local) nextAction(err error, atCommit bool, attempts int) contention.Ac
 	})
 }
 
-// replayReserved repeats the statements before upTo on a snapshot that the transaction's reservation protects.
-func (t *Local) replayReserved(upTo *entry) error {
+// replayOnce repeats the statements before upTo on the newest snapshot. If that fails, so does the transaction.
+func (t *Local) replayOnce(upTo *entry) error {
 	t.Activity.Rerun()
 	if t.replay(upTo) != nil {
 		return cmp.Or(context.Cause(t.Context), graphstore.ErrConflict)
@@ -69,11 +69,17 @@ func (t *Local) replay(upTo *entry) error {
 		return err
 	}
 	t.store.Current(true)
+	t.inner.replaying = true
+	defer func() { t.inner.replaying = false }()
 	for _, e := range t.history.entries {
 		if e == upTo {
 			break
 		}
-		if err := t.repeat(e); err != nil {
+		err := t.repeat(e)
+		if t.innerRefused() { // whatever a procedure has made of that
+			return failure.ErrSeenOtherwise
+		}
+		if err != nil {
 			return err
 		}
 	}

@@ -116,7 +116,7 @@ func (r *stream) startOver(cause error) error {
 	err := cause
 	switch {
 	case errors.Is(cause, errOutdated):
-		err = r.tx.replayReserved(&r.entry)
+		err = r.tx.replayOnce(&r.entry)
 	case r.cursor.Sent() == 0:
 		err = r.tx.retry(cause, &r.entry, 1)
 	}

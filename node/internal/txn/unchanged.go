@@ -15,16 +15,25 @@ type freshness struct {
 	index    uint64 // then: a snapshot from this index on has all that was acknowledged before
 }
 
-// requireFreshness prepares for a statement. Inner transactions cannot run again afterwards, so those wait first.
+// requireFreshness prepares for a statement. Inner transactions cannot run again afterwards, so one that may have any
+// waits first, and moves the earlier statements to the new snapshot where they can be replayed.
 func (t *Local) requireFreshness(s Statement) error {
-	switch {
-	case !t.StrictUpdates || t.Strict || t.ReadOnly || !s.Updates():
-	case !s.Batches():
-		t.freshness.required = true
-	case !t.db.Replica.LeadsHere():
-		return t.catchUp()
+	if !t.StrictUpdates || t.Strict || t.ReadOnly || !s.Updates() {
+		return nil
 	}
-	return nil
+	t.freshness.required = t.freshness.required || !s.Batches()
+	if !s.MayBatch() || t.db.Replica.LeadsHere() {
+		return nil
+	}
+	if err := t.catchUp(); err != nil {
+		return err
+	}
+	if t.store == nil || !t.history.enabled || len(t.streams) > 0 || t.store.Position().Index >= t.freshness.index {
+		return nil
+	}
+	err := t.replayOnce(nil)
+	t.contender.Outdated = t.contender.Outdated || err != nil
+	return err
 }
 
 // sharers returns the transactions that run on t's snapshot.
@@ -58,15 +67,9 @@ func (t *Local) catchUp() error {
 // confirmUnchanged checks the snapshot of updates that have changed nothing. After graphstore.ErrConflict they run
 // again, and pass without another round trip.
 func (t *Local) confirmUnchanged() error {
-	if t.innerBegun() > 0 { // it was confirmed before the first
-		return nil
-	}
-	return t.confirmSnapshot()
-}
-
-func (t *Local) confirmSnapshot() error {
 	all := t.sharers()
-	if t.store == nil || !slices.ContainsFunc(all, func(tx *Local) bool { return tx.freshness.required }) {
+	if t.store == nil || t.innerBegun() > 0 ||
+		!slices.ContainsFunc(all, func(tx *Local) bool { return tx.freshness.required }) {
 		return nil
 	}
 	if err := t.catchUp(); err != nil {

@@ -117,3 +117,37 @@ func TestALargeUpdateWithoutAChangeIsConfirmedBeforeItsRowsAreShown(t *testing.T
 		t.Errorf("its client would see rows of an outdated snapshot: %v, %v", commits, err)
 	}
 }
+
+// dynamicBatches copies each :C in a batch of its own. Its procedure counts errors rather than return them.
+const dynamicBatches = `CALL apoc.cypher.doIt("CALL apoc.periodic.iterate('MATCH (c:C) RETURN c', 'CREATE (:Copy)', {}) ` +
+	`YIELD batches RETURN 1 AS one", {}) YIELD value RETURN 1`
+
+const copies = "MATCH (c:Copy) RETURN count(c)"
+
+func TestBatchesOfDynamicCypherRunOnceOnAcknowledgedWrites(t *testing.T) {
+	for _, before := range []string{"", "MERGE (:One)", "CREATE (:Log)", "MATCH (o:One) RETURN count(o)"} {
+		f, asked := behind(t, counter)
+		f.auto("CREATE (:One)")
+		tx := f.beginStrictUpdates(map[bool]Mode{true: AutoCommit, false: Explicit}[before == ""])
+		if before != "" {
+			f.run(tx, before)
+		}
+		f.run(tx, dynamicBatches)
+		if err := tx.Commit(); err != nil || *asked != 1 {
+			t.Errorf("after %q: %v after asking %d times", before, err, *asked)
+		}
+		f.expect(copies, "[1]")
+	}
+}
+
+func TestAReplayCommitsNoBatches(t *testing.T) {
+	f := newFixture(t, "CREATE (:Hot {n: 0})")
+	tx := f.begin(Explicit)
+	f.run(tx, "MATCH (h:Hot) CREATE (:Log {n: h.n})")
+	f.run(tx, dynamicBatches)
+	f.auto("MATCH (h:Hot) SET h.n = 1 CREATE (:C)")
+	if err := tx.Commit(); !errors.Is(err, graphstore.ErrConflict) {
+		t.Errorf("the commit gives %v", err)
+	}
+	f.expect(copies, "[0]")
+}
