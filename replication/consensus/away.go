@@ -19,8 +19,9 @@ const awayLook = time.Second
 // is back gets no entries meanwhile. Heartbeats go on several times a second, and
 // their answers end the wait. The zero value is ready.
 type away struct {
-	mu   sync.Mutex
-	back map[raft.ServerID]chan struct{} // closes when the member answers a heartbeat
+	mu    sync.Mutex
+	back  map[raft.ServerID]chan struct{} // closes when the member answers a heartbeat
+	heard map[raft.ServerID]time.Time     // when it last did
 }
 
 // wait gives a channel that closes when a member answers a heartbeat.
@@ -40,10 +41,20 @@ func (a *away) wait(id raft.ServerID) <-chan struct{} {
 func (a *away) answered(id raft.ServerID) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	if a.heard == nil {
+		a.heard = map[raft.ServerID]time.Time{}
+	}
+	a.heard[id] = time.Now()
 	if c := a.back[id]; c != nil {
 		close(c)
 		delete(a.back, id)
 	}
+}
+
+func (a *away) lastHeard(id raft.ServerID) time.Time {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.heard[id]
 }
 
 // AppendEntries sends entries and waits for the answer.

@@ -38,9 +38,12 @@ func (f *followers) closed(id raft.ServerID, p *pipeline) {
 	}
 }
 
-// reached reports whether the way to a member is open, and it has answered that an index is committed.
-func (f *followers) reached(id raft.ServerID, index uint64) bool {
+// stored returns the last index that a member has acknowledged, or 0 if no pipeline to it is open.
+func (f *followers) stored(id raft.ServerID) uint64 {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.ways[id] != nil && f.ways[id].known.Load() >= index
+	if p := f.ways[id]; p != nil {
+		return p.stored.Load()
+	}
+	return 0
 }

@@ -357,7 +357,7 @@ func (g *Group) StepDown() error {
 	if !g.IsLeader() {
 		return nil
 	}
-	if err := g.await(context.Background(), g.raft.LeadershipTransfer()); err != nil {
+	if err := g.transferToAny(); err != nil {
 		return fmt.Errorf("hand leadership over: %w", err)
 	}
 	return nil

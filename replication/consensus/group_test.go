@@ -108,13 +108,19 @@ type cluster struct {
 	logs map[string]*LogDB
 	disk map[string]*gatedFS
 	end  func() // stops all
+
+	unplugged string // a server whose dials time out
 }
 
 // Dial connects to a member's ServeConn.
-func (c *cluster) Dial(_ context.Context, server string) (net.Conn, error) {
+func (c *cluster) Dial(ctx context.Context, server string) (net.Conn, error) {
 	c.mu.Lock()
-	g := c.up[server]
+	g, unplugged := c.up[server], c.unplugged == server
 	c.mu.Unlock()
+	if unplugged {
+		<-ctx.Done()
+		return nil, ctx.Err()
+	}
 	if g == nil {
 		return nil, errors.New("the server is down")
 	}

@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"errors"
+	"slices"
 	"testing"
 	"time"
 
@@ -53,5 +54,43 @@ func TestALeaderBecomesReadyAfterAFailedTransfer(t *testing.T) {
 	g.becomeReady()
 	if _, ready := g.LeaderReady(); !ready && g.IsLeader() && g.Term() == term {
 		t.Error("the member leads and never becomes ready")
+	}
+}
+
+func TestStepDownPassesOverADeadVoter(t *testing.T) {
+	t.Parallel()
+	for dead := range 2 { // raft would pick the first of two with the same log
+		c := newCluster(t, "a", "b", "c")
+		name, g := c.leader()
+		index := c.propose(g, "everywhere")
+		others := slices.DeleteFunc(g.Voters(), func(id string) bool { return id == name })
+		if err := c.data[others[dead]].WaitApplied(t.Context(), index); err != nil {
+			t.Fatal(err)
+		}
+		c.stop(others[dead])
+		if err := g.StepDown(); err != nil {
+			t.Errorf("with %s down: %v", others[dead], err)
+		}
+	}
+}
+
+func TestATransferDoesNotWaitForAnUnpluggedVoter(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, "a", "b", "c")
+	name, g := c.leader()
+	gone := slices.DeleteFunc(g.Voters(), func(id string) bool { return id == name })[0]
+	if err := c.data[gone].WaitApplied(t.Context(), c.propose(g, "everywhere")); err != nil {
+		t.Fatal(err)
+	}
+	c.mu.Lock()
+	c.unplugged = gone
+	c.mu.Unlock()
+	c.stop(gone)
+	g.wire.mu.Lock()
+	delete(g.wire.idle, raft.ServerAddress(gone)) // the stop has closed these links, which would fail at once
+	g.wire.mu.Unlock()
+	_ = g.StepDownTo(gone)
+	if err := g.StepDown(); err != nil {
+		t.Fatalf("the next transfer: %v", err)
 	}
 }

@@ -134,8 +134,6 @@ func (g *Group) Demote(server string) error {
 // Replicating reports whether this leader streams entries to a member whose log lacks at most lag committed ones. One
 // that is still being sent a snapshot or old entries does not count, whatever its state machine has applied.
 func (g *Group) Replicating(server string, lag uint64) bool {
-	g.followers.mu.Lock()
-	defer g.followers.mu.Unlock()
-	p := g.followers.ways[raft.ServerID(server)]
-	return p != nil && p.known.Load() > 0 && p.known.Load()+lag >= g.raft.CommitIndex()
+	stored := g.followers.stored(raft.ServerID(server))
+	return stored > 0 && stored+lag >= g.raft.CommitIndex()
 }

@@ -16,15 +16,16 @@ import (
 // appends writes to the connection itself; one goroutine reads answers, and is
 // woken by nothing else.
 type pipeline struct {
-	link  *link
-	due   chan *appending // what was sent and not answered, oldest first; it is full at rpcsInFlight
-	ready chan raft.AppendFuture
-	known atomic.Uint64                        // the commit index that the member surely knows of
-	sure  atomic.Pointer[replication.Position] // what the member may take for committed, whatever raft has put into a message of that term
-	trip  atomic.Int64                         // the shortest time to an answer, as time.Duration; 0 before the first
-	done  chan struct{}
-	lost  chan struct{} // closes with the connection
-	once  sync.Once
+	link   *link
+	due    chan *appending // what was sent and not answered, oldest first; it is full at rpcsInFlight
+	ready  chan raft.AppendFuture
+	known  atomic.Uint64                        // the commit index that the member surely knows of
+	stored atomic.Uint64                        // the last index that the member has acknowledged
+	sure   atomic.Pointer[replication.Position] // what the member may take for committed, whatever raft has put into a message of that term
+	trip   atomic.Int64                         // the shortest time to an answer, as time.Duration; 0 before the first
+	done   chan struct{}
+	lost   chan struct{} // closes with the connection
+	once   sync.Once
 
 	next    atomic.Pointer[raft.AppendEntriesRequest] // the notice that waits for sending
 	sending chan struct{}                             // holds one while somebody writes, so that messages are in the order in which they are due; only that one changes what follows
@@ -207,6 +208,7 @@ func (p *pipeline) answers() error {
 			}
 			if a.resp.Success {
 				p.known.Store(max(p.known.Load(), a.args.LeaderCommitIndex))
+				p.stored.Store(max(p.stored.Load(), lastOf(a.args)))
 			}
 			p.give(a, err)
 			if errors.Is(err, errBadFrame) {

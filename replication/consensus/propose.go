@@ -116,7 +116,8 @@ func (p *Pending) Wait(ctx context.Context) (replication.Result, uint64, error) 
 	case <-ctx.Done():
 		err = ctx.Err()
 	}
-	if errors.Is(err, raft.ErrLeadershipTransferInProgress) && p.group.handing.tooLong(p.group.Term(), time.Now(), transferMax(p.group.elector.distance())) {
+	if errors.Is(err, raft.ErrLeadershipTransferInProgress) && !p.group.transfers.awaited.Load() &&
+		p.group.handing.tooLong(p.group.Term(), time.Now(), transferMax(p.group.elector.distance())) {
 		p.group.cfg.Log.cfg.OnFatal(errTransferStuck)
 	}
 	switch {

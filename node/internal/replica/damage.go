@@ -7,7 +7,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"sync/atomic"
 	"time"
 
@@ -154,19 +153,17 @@ func (d *Replica) tendDamage(ctx context.Context) {
 // resignTimeout is how long a leader with a repaired table looks for a successor before it stays.
 const resignTimeout = 30 * time.Second
 
-// resign hands leadership over. Raft's own choice of a successor may be down or slow, so the others are tried in turn.
+// resign hands leadership over, and keeps trying while the others are down or slow.
 func (d *Replica) resign(ctx context.Context, timeout time.Duration) {
-	others := slices.DeleteFunc(d.Group.Voters(), func(id string) bool { return id == d.n.ID })
-	if len(others) == 0 {
+	if len(d.Group.Voters()) < 2 {
 		return
 	}
-	end, err := time.Now().Add(timeout), d.Group.StepDown()
-	for i := 0; local.Sleep(ctx, relayCheck) && d.Group.IsLeader(); i++ {
+	end := time.Now().Add(timeout)
+	for err := d.Group.StepDown(); local.Sleep(ctx, relayCheck) && d.Group.IsLeader(); err = d.Group.StepDown() {
 		if time.Now().After(end) {
 			d.n.Log.Warn("a damaged leader found no successor", "database", d.Def.Name, "error", err)
 			return
 		}
-		err = d.Group.StepDownTo(others[i%len(others)])
 	}
 }
 
