@@ -135,7 +135,7 @@ func (n *Set) placeLeaders(ctx context.Context) {
 				continue
 			}
 			if tag := n.Dynamic().LeaderTag(d.Def.Name); tag != "" {
-				if to := n.tagged(d.Group.Voters(), tag); to != "" {
+				if to := n.tagged(d.stayingVoters(), tag); to != "" {
 					n.handLeadership(ctx, d, to, "it has the tag "+tag)
 				}
 				continue
@@ -154,7 +154,7 @@ func (n *Set) placeLeaders(ctx context.Context) {
 			if wanted[d] == nil {
 				wanted[d] = &better{}
 			}
-			if to := bestLeader(n.ID, d.Group.Voters(), n.Members.Topology().Alive(), from, known); wanted[d].look(to) {
+			if to := bestLeader(n.ID, d.stayingVoters(), n.Members.Topology().Alive(), from, known); wanted[d].look(to) {
 				n.handLeadership(ctx, d, to, "writes have a shorter way to it")
 			}
 		}

@@ -73,11 +73,8 @@ func (d *Replica) tendOnce(ctx context.Context, wait *archiveWait) (c lifecycle.
 		if def == nil || def.ID != d.Def.ID {
 			break
 		}
-		g := lifecycle.Group{Leader: d.n.ID, Voters: d.Group.Voters(), Wanted: def.Voters}
+		g := lifecycle.Group{Leader: d.n.ID, Voters: d.Group.Voters(), Wanted: wantedVoters(state, def)}
 		g.Learners = slices.DeleteFunc(d.Group.Members(), func(id string) bool { return slices.Contains(g.Voters, id) })
-		if len(def.Founders) == 0 { // a founder that lost its replica would bootstrap the group again
-			g.Wanted = slices.DeleteFunc(slices.Clone(def.Voters), func(id string) bool { return state.Excludes(def, id) })
-		}
 		if g.Settled() {
 			return lifecycle.Change{}, nil
 		}
@@ -100,6 +97,20 @@ func (d *Replica) tendOnce(ctx context.Context, wait *archiveWait) (c lifecycle.
 		}
 	}
 	return c, err
+}
+
+func wantedVoters(state *catalog.State, def *catalog.Database) []string {
+	if len(def.Founders) > 0 { // a founder that lost its replica would bootstrap the group again
+		return def.Voters
+	}
+	return slices.DeleteFunc(slices.Clone(def.Voters), func(id string) bool { return state.Excludes(def, id) })
+}
+
+// stayingVoters returns the voters that are not about to be removed. One that is would hand leadership straight back.
+func (d *Replica) stayingVoters() []string {
+	state, _ := d.n.Catalog.State()
+	wanted := wantedVoters(state, d.Placement())
+	return slices.DeleteFunc(d.Group.Voters(), func(id string) bool { return !slices.Contains(wanted, id) })
 }
 
 // probe asks the present and the wanted members how they are.
