@@ -412,7 +412,7 @@ func (d *Replica) commitOnce(ctx context.Context, c *graphstore.Commit) (commit.
 		if !d.n.rejoin.Allows(ctx, d.Def.ID) {
 			return commit.Applied{}, commit.ErrNotLeader
 		}
-		return d.Door.Commit(ctx, c)
+		return d.commitUnlessSealed(ctx, c)
 	}
 	leader := d.n.LeaderOf(ctx, d.Placement())
 	if leader == d.n.ID && d.Life.Err() != nil { // it has been opened again

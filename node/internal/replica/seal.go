@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"graticule/catalog"
+	"graticule/commit"
+	"graticule/graphstore"
 	"graticule/node/internal/local"
 	"graticule/node/internal/peer"
 	"graticule/region"
@@ -66,14 +68,16 @@ func (n *Set) awaitStopped(ctx context.Context, def *catalog.Database) error {
 	ctx, cancel := context.WithTimeout(ctx, leaderPatience)
 	defer cancel()
 	for index := n.Catalog.Applied().Index; ; {
-		closed := 0
+		var closed []string
 		for server, all := range n.Statuses(ctx) {
-			if _, open := all[def.ID]; !open && def.Role(server) == "primary" && all[local.SystemGroup].Applied >= index {
-				closed++
+			if _, open := all[def.ID]; !open && all[local.SystemGroup].Applied >= index {
+				closed = append(closed, server)
 			}
 		}
+		state, _ := n.Catalog.State()
 		switch {
-		case 2*closed >= len(def.Voters):
+		case blocksQuorum(closed, def.Voters) &&
+			(state.Level() < replication.Level3 || n.Holdings(ctx, def.ID).stoppedBy(closed, len(state.Servers))):
 			return nil
 		case local.Sleep(ctx, pause()):
 		case n.FormatLevel() < replication.Level4:
@@ -82,6 +86,31 @@ func (n *Set) awaitStopped(ctx context.Context, def *catalog.Database) error {
 			return errors.New("it is stopped, but too few of its primaries have confirmed that")
 		}
 	}
+}
+
+// blocksQuorum reports whether the voters that are not closed are too few to commit.
+func blocksQuorum(closed, voters []string) bool {
+	open := slices.DeleteFunc(slices.Clone(voters), func(id string) bool { return slices.Contains(closed, id) })
+	return 2*len(open) <= len(voters)
+}
+
+// stoppedBy is blocksQuorum for the group's own voters, which differ from the catalog's primaries during a move. Where
+// nobody knows them, any of the cluster's servers that has not answered may be one.
+func (all Holdings) stoppedBy(closed []string, servers int) bool {
+	voters, _ := all.Group()
+	if len(voters) == 0 {
+		return len(all) >= servers
+	}
+	return blocksQuorum(closed, voters)
+}
+
+// commitUnlessSealed commits as the leader. It refuses from the moment the catalog has a seal that the log lacks: that
+// of a database which was stopped has been confirmed already, and is proposed only after the start.
+func (d *Replica) commitUnlessSealed(ctx context.Context, c *graphstore.Commit) (commit.Applied, error) {
+	if seal := d.Placement().Seal; graphstore.Sealed(seal) && seal > d.Store.Mode().Seal {
+		return commit.Applied{}, commit.ErrNotLeader
+	}
+	return d.Door.Commit(ctx, c)
 }
 
 func awaitSealRequest(def *catalog.Database) peer.Request {

@@ -121,7 +121,7 @@ func (n *Set) CommitFor(ctx context.Context, database string, term uint64, b []b
 	if err != nil {
 		return fail(err)
 	}
-	applied, err := d.Door.Commit(ctx, req)
+	applied, err := d.commitUnlessSealed(ctx, req)
 	if err != nil {
 		return fail(err)
 	}
