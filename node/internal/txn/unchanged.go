@@ -1,6 +1,7 @@
 package txn
 
 import (
+	"errors"
 	"slices"
 
 	"graticule/graphstore"
@@ -16,23 +17,21 @@ type freshness struct {
 }
 
 // requireFreshness prepares for a statement. Inner transactions cannot run again afterwards, so one that may have any
-// waits first, and moves the earlier statements to the new snapshot where they can be replayed.
+// waits first, and confirms the earlier updates that have changed nothing.
 func (t *Local) requireFreshness(s Statement) error {
 	if !t.StrictUpdates || t.Strict || t.ReadOnly || !s.Updates() {
 		return nil
 	}
+	var err error
+	if s.MayBatch() && !t.db.Replica.LeadsHere() {
+		if err = t.catchUp(); err == nil && !t.Written() {
+			err = t.confirmUnchanged()
+		}
+	}
+	if errors.Is(err, graphstore.ErrConflict) && t.history.enabled {
+		err = t.replayOnce(nil)
+	}
 	t.freshness.required = t.freshness.required || !s.Batches()
-	if !s.MayBatch() || t.db.Replica.LeadsHere() {
-		return nil
-	}
-	if err := t.catchUp(); err != nil {
-		return err
-	}
-	if t.store == nil || !t.history.enabled || len(t.streams) > 0 || t.store.Position().Index >= t.freshness.index {
-		return nil
-	}
-	err := t.replayOnce(nil)
-	t.contender.Outdated = t.contender.Outdated || err != nil
 	return err
 }
 

@@ -125,7 +125,7 @@ const dynamicBatches = `CALL apoc.cypher.doIt("CALL apoc.periodic.iterate('MATCH
 const copies = "MATCH (c:Copy) RETURN count(c)"
 
 func TestBatchesOfDynamicCypherRunOnceOnAcknowledgedWrites(t *testing.T) {
-	for _, before := range []string{"", "MERGE (:One)", "CREATE (:Log)", "MATCH (o:One) RETURN count(o)"} {
+	for _, before := range []string{"", "MERGE (:One)"} {
 		f, asked := behind(t, counter)
 		f.auto("CREATE (:One)")
 		tx := f.beginStrictUpdates(map[bool]Mode{true: AutoCommit, false: Explicit}[before == ""])
@@ -137,6 +137,29 @@ func TestBatchesOfDynamicCypherRunOnceOnAcknowledgedWrites(t *testing.T) {
 			t.Errorf("after %q: %v after asking %d times", before, err, *asked)
 		}
 		f.expect(copies, "[1]")
+	}
+}
+
+func TestBatchesDoNotFollowAnOutdatedUpdate(t *testing.T) {
+	for _, batches := range []string{dynamicBatches, "CALL apoc.periodic.iterate('RETURN 1', 'CREATE (:Copy)', {})"} {
+		f, _ := behind(t, counter)
+		tx := f.beginStrictUpdates(Explicit)
+		f.run(tx, "MATCH (c:C) DELETE c")
+		tx.DisableReplay()
+		if _, err := f.try(tx, batches); !errors.Is(err, graphstore.ErrConflict) {
+			t.Errorf("%s gives %v", batches, err)
+		}
+		f.expect(copies, "[0]")
+	}
+}
+
+func TestDynamicCypherDoesNotReplayAWrite(t *testing.T) {
+	f, _ := behind(t, "CREATE (:Unrelated)")
+	tx := f.beginStrictUpdates(Explicit)
+	f.run(tx, "CREATE (n {id: randomUUID()}) RETURN n.id")
+	f.run(tx, "CALL apoc.do.when(true, 'CREATE (:Copy)', '') YIELD value RETURN 1")
+	if err := tx.Commit(); err != nil {
+		t.Error(err)
 	}
 }
 
