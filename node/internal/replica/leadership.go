@@ -95,6 +95,9 @@ func bestLeader(self string, voters []string, servers []region.Member, from map[
 				near[m.Region] = d
 			}
 		}
+		if len(quorum) == 0 {
+			return 0, false
+		}
 		slices.Sort(quorum)
 		sum, all := time.Duration(0), 0
 		for region, writes := range from {

@@ -28,6 +28,9 @@ func TestTheBestLeaderIsNearTheWriters(t *testing.T) {
 			t.Errorf("%s leads, writes come from %v: %q is better, want %q", c.self, c.from, got, c.want)
 		}
 	}
+	if got := bestLeader("b", []string{"c"}, servers[:0], map[string]int{"A": 100}, known); got != "" {
+		t.Errorf("%s is better, and no voter is alive", got)
+	}
 	delete(known["c"], "b")
 	if got := bestLeader("b", []string{"a", "b", "c"}, servers, map[string]int{"A": 100}, known); got != "" {
 		t.Errorf("%s is better, at an unknown distance", got)

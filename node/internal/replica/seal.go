@@ -74,10 +74,8 @@ func (n *Set) awaitStopped(ctx context.Context, def *catalog.Database) error {
 				closed = append(closed, server)
 			}
 		}
-		state, _ := n.Catalog.State()
 		switch {
-		case blocksQuorum(closed, def.Voters) &&
-			(state.Level() < replication.Level3 || n.Holdings(ctx, def.ID).stoppedBy(closed, len(state.Servers))):
+		case blocksQuorum(closed, def.Voters) && n.groupStoppedBy(ctx, def.ID, closed):
 			return nil
 		case local.Sleep(ctx, pause()):
 		case n.FormatLevel() < replication.Level4:
@@ -86,6 +84,13 @@ func (n *Set) awaitStopped(ctx context.Context, def *catalog.Database) error {
 			return errors.New("it is stopped, but too few of its primaries have confirmed that")
 		}
 	}
+}
+
+func (n *Set) groupStoppedBy(ctx context.Context, database string, closed []string) bool {
+	ctx, cancel := context.WithTimeout(ctx, local.StatusTimeout+2*n.Peers.WorstRTT())
+	defer cancel()
+	state, _ := n.Catalog.State()
+	return state.Level() < replication.Level3 || n.Holdings(ctx, database).stoppedBy(closed, len(state.Servers))
 }
 
 // blocksQuorum reports whether the voters that are not closed are too few to commit.
