@@ -130,7 +130,7 @@ func (t guardedTransport) guard(args *raft.AppendEntriesRequest) (err error) {
 	}
 	args.LeaderCommitIndex = t.log.onDisk(args.LeaderCommitIndex)
 	cut(args)
-	return nil
+	return t.elector.stillIn(args.Term)
 }
 
 // AppendEntries sends entries and waits for the answer.

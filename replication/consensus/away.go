@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"errors"
 	"slices"
 	"sync"
 	"time"
@@ -64,18 +65,18 @@ func (e *elector) AppendEntries(id raft.ServerID, target raft.ServerAddress, q *
 	}
 	err := e.messenger.AppendEntries(id, target, q, a)
 	if err != nil {
-		e.awaitBack(id)
+		e.awaitBack(id, q.Term)
 	}
 	return err
 }
 
-// awaitBack waits until a member answers a heartbeat, unless it is none any more:
+// awaitBack waits until a member answers a heartbeat, unless it is none any more or the term is over:
 // raft goes on with its heartbeats for as long as this takes.
-func (e *elector) awaitBack(id raft.ServerID) {
+func (e *elector) awaitBack(id raft.ServerID, term uint64) {
 	look := time.NewTicker(awayLook)
 	defer look.Stop()
 	back := e.away.wait(id)
-	for until := time.Now().Add(awayMax); e.isMember(id) && time.Now().Before(until); {
+	for until := time.Now().Add(awayMax); e.isMember(id) && e.stillIn(term) == nil && time.Now().Before(until); {
 		select {
 		case <-back:
 			return
@@ -84,6 +85,17 @@ func (e *elector) awaitBack(id raft.ServerID) {
 			return
 		}
 	}
+}
+
+var errTermOver = errors.New("the sender's term is over")
+
+// stillIn returns an error once this member has left a term. Raft's senders can outlive theirs, and would then send what
+// a later leader has put into the log under the old term: the receiver's log would be ahead of its own term.
+func (e *elector) stillIn(term uint64) error {
+	if r := e.raft.Load(); r != nil && r.CurrentTerm() > term {
+		return errTermOver
+	}
+	return nil
 }
 
 func (e *elector) isMember(id raft.ServerID) bool {

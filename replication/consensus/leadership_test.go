@@ -94,3 +94,39 @@ func TestATransferDoesNotWaitForAnUnpluggedVoter(t *testing.T) {
 		t.Fatalf("the next transfer: %v", err)
 	}
 }
+
+func TestADeposedLeaderSendsNothingUnderItsOldTerm(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, "a", "b", "c")
+	name, g := c.leader()
+	old := g.Term()
+	if err := g.StepDown(); err != nil {
+		t.Fatal(err)
+	}
+	_, next := c.leader()
+	if err := c.data[name].WaitApplied(t.Context(), c.propose(next, "later")); err != nil {
+		t.Fatal(err)
+	}
+	to, sender := next.cfg.Server, guardedTransport{g.elector, g.log, &g.followers}
+	q := &raft.AppendEntriesRequest{Term: old, PrevLogEntry: 1}
+	err := sender.AppendEntries(raft.ServerID(to), raft.ServerAddress(to), q, &raft.AppendEntriesResponse{})
+	if !errors.Is(err, errTermOver) {
+		t.Errorf("the sender gets %v", err)
+	}
+}
+
+func TestAMemberOpensWithEntriesBeyondItsTerm(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, "a")
+	_, g := c.leader()
+	c.propose(g, "applied")
+	term := g.Term()
+	c.stop("a")
+	if err := g.log.SetUint64([]byte("CurrentTerm"), term-1); err != nil {
+		t.Fatal(err)
+	}
+	c.start("a")
+	if _, g = c.leader(); g.Term() <= term {
+		t.Errorf("it leads in term %d, and has entries of term %d", g.Term(), term)
+	}
+}

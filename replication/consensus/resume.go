@@ -87,8 +87,12 @@ func resume(f *fsm, log *groupLog, snaps raft.SnapshotStore) (*resumed, error) {
 		return nil, fmt.Errorf("%w: entry %d is applied and not in the log", ErrLogLost, at.Index)
 	case err != nil:
 		return nil, err
-	case e.Term != at.Term || at.Term > term:
+	case e.Term != at.Term:
 		return nil, fmt.Errorf("%w: entry %d was applied in term %d and is of term %d in the log", ErrLogLost, at.Index, at.Term, e.Term)
+	case at.Term > term: // a deposed leader of 0.3.0 or before can send that; see stillIn
+		if err := log.SetUint64([]byte("CurrentTerm"), at.Term); err != nil {
+			return nil, err
+		}
 	}
 	conf, err := log.configuration(at.Index)
 	switch {

@@ -37,6 +37,9 @@ type BulkNetwork interface {
 func (t guardedTransport) InstallSnapshot(
 	id raft.ServerID, to raft.ServerAddress, q *raft.InstallSnapshotRequest, a *raft.InstallSnapshotResponse, r io.Reader,
 ) error {
+	if err := t.elector.stillIn(q.Term); err != nil {
+		return err
+	}
 	if q.LastLogIndex < t.followers.g.resumedAt && q.LastLogIndex <= t.log.compacted() {
 		err := t.followers.g.compactor.snapshot(context.Background())
 		return errors.Join(errors.New("the snapshot predates a restart and is being replaced"), err)
@@ -48,7 +51,7 @@ func (t guardedTransport) InstallSnapshot(
 	err := t.elector.InstallSnapshot(id, to, q, a, watchedReader{r, begin})
 	sent.Store(true)
 	if err != nil {
-		t.awaitBack(id) // each attempt reads the whole snapshot for its checksum
+		t.awaitBack(id, q.Term) // each attempt reads the whole snapshot for its checksum
 	}
 	return err
 }
