@@ -29,6 +29,9 @@ func (g *Group) adoptState(to raft.ServerAddress, refused *raft.AppendEntriesReq
 	var answer raft.InstallSnapshotResponse
 	offer, err := g.describeSnapshot(index)
 	if err == nil {
+		err = g.elector.stillIn(refused.Term)
+	}
+	if err == nil {
 		offer.RPCHeader, offer.Term, offer.Leader = refused.RPCHeader, refused.Term, refused.Addr
 		archive, unavailable := io.Pipe()
 		unavailable.CloseWithError(errors.New("the member no longer has the state that it reported"))

@@ -130,7 +130,7 @@ func (t guardedTransport) guard(args *raft.AppendEntriesRequest) (err error) {
 	}
 	args.LeaderCommitIndex = t.log.onDisk(args.LeaderCommitIndex)
 	cut(args)
-	return t.elector.stillIn(args.Term)
+	return t.stillIn(args.Term)
 }
 
 // AppendEntries sends entries and waits for the answer.
@@ -151,9 +151,7 @@ func (t guardedTransport) AppendEntriesPipeline(id raft.ServerID, target raft.Se
 	if err != nil {
 		return nil, err
 	}
-	p := guardedPipeline{inner.(*pipeline), t, id}
-	t.followers.opened(id, p.pipeline)
-	return p, nil
+	return guardedPipeline{inner.(*pipeline), t, id}, nil
 }
 
 type guardedPipeline struct {
@@ -167,6 +165,7 @@ func (p guardedPipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *ra
 	if err := p.trans.guard(args); err != nil {
 		return nil, err
 	}
+	p.trans.followers.opened(p.to, p.pipeline) // only now is it known to be of this term's sender
 	sent, err := p.pipeline.AppendEntries(args, resp)
 	if err == nil {
 		p.park(args)

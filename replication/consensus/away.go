@@ -70,13 +70,13 @@ func (e *elector) AppendEntries(id raft.ServerID, target raft.ServerAddress, q *
 	return err
 }
 
-// awaitBack waits until a member answers a heartbeat, unless it is none any more or the term is over:
+// awaitBack waits until a member answers a heartbeat, unless it is no longer led in that term:
 // raft goes on with its heartbeats for as long as this takes.
 func (e *elector) awaitBack(id raft.ServerID, term uint64) {
 	look := time.NewTicker(awayLook)
 	defer look.Stop()
 	back := e.away.wait(id)
-	for until := time.Now().Add(awayMax); e.isMember(id) && e.stillIn(term) == nil && time.Now().Before(until); {
+	for until := time.Now().Add(awayMax); e.leads(id) && e.stillIn(term) == nil && time.Now().Before(until); {
 		select {
 		case <-back:
 			return
@@ -98,7 +98,9 @@ func (e *elector) stillIn(term uint64) error {
 	return nil
 }
 
-func (e *elector) isMember(id raft.ServerID) bool {
+// leads reports whether this member is the leader of a group that has the other one.
+func (e *elector) leads(id raft.ServerID) bool {
 	r := e.raft.Load()
-	return r == nil || slices.ContainsFunc(r.GetConfiguration().Configuration().Servers, func(s raft.Server) bool { return s.ID == id })
+	return r == nil || r.State() == raft.Leader &&
+		slices.ContainsFunc(r.GetConfiguration().Configuration().Servers, func(s raft.Server) bool { return s.ID == id })
 }

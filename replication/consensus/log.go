@@ -29,6 +29,9 @@ func (r relay) repeated(text string) bool {
 	if !strings.HasPrefix(message, "failed to") || message == "failed to get log" { // that one precedes each snapshot
 		return false
 	}
+	if strings.Contains(text, errTermOver.Error()) { // the sender is about to end
+		return false
+	}
 	if r.streaks[message] == nil {
 		r.streaks[message] = &failures.Streak{}
 	}

@@ -69,14 +69,14 @@ func resume(f *fsm, log *groupLog, snaps raft.SnapshotStore) (*resumed, error) {
 	if err := log.whole(max(at.Index, newest.Index) + 1); err != nil {
 		return nil, err
 	}
-	term, err := log.GetUint64([]byte("CurrentTerm"))
+	err = log.raiseTerm(newest.Term)
 	switch {
+	case err != nil && !errors.Is(err, errNotFound):
+		return nil, err
 	case at.Index <= newest.Index:
 		return out, nil // the snapshot says it all
-	case errors.Is(err, errNotFound): // it never was a member, so it has promised nothing
+	case err != nil: // it never was a member, so it has promised nothing
 		return out, log.SetUint64([]byte(fedUpTo), at.Index)
-	case err != nil:
-		return nil, err
 	}
 	var e raft.Log
 	switch err := log.getHeader(at.Index, &e); {
@@ -89,10 +89,6 @@ func resume(f *fsm, log *groupLog, snaps raft.SnapshotStore) (*resumed, error) {
 		return nil, err
 	case e.Term != at.Term:
 		return nil, fmt.Errorf("%w: entry %d was applied in term %d and is of term %d in the log", ErrLogLost, at.Index, at.Term, e.Term)
-	case at.Term > term: // a deposed leader of 0.3.0 or before can send that; see stillIn
-		if err := log.SetUint64([]byte("CurrentTerm"), at.Term); err != nil {
-			return nil, err
-		}
 	}
 	conf, err := log.configuration(at.Index)
 	switch {
@@ -106,6 +102,25 @@ func resume(f *fsm, log *groupLog, snaps raft.SnapshotStore) (*resumed, error) {
 		return out, log.whole(1)
 	}
 	return out, nil
+}
+
+// raiseTerm makes the stored term at least that of the newest snapshot and of the last entry. A deposed leader of 0.3.0
+// or before can send either under an older term; see stillIn. It returns errNotFound if no term is stored.
+func (g *groupLog) raiseTerm(ofSnapshot uint64) error {
+	term, err := g.GetUint64([]byte("CurrentTerm"))
+	if err != nil {
+		return err
+	}
+	var last raft.Log
+	if index, _ := g.LastIndex(); index > 0 {
+		if err := g.getHeader(index, &last); err != nil {
+			return err
+		}
+	}
+	if seen := max(ofSnapshot, last.Term); seen > term {
+		return g.SetUint64([]byte("CurrentTerm"), seen)
+	}
+	return nil
 }
 
 // restoreNewest brings the state machine up to a snapshot. Without a sound one the log may still reach back far enough.

@@ -37,7 +37,7 @@ type BulkNetwork interface {
 func (t guardedTransport) InstallSnapshot(
 	id raft.ServerID, to raft.ServerAddress, q *raft.InstallSnapshotRequest, a *raft.InstallSnapshotResponse, r io.Reader,
 ) error {
-	if err := t.elector.stillIn(q.Term); err != nil {
+	if err := t.stillIn(q.Term); err != nil {
 		return err
 	}
 	if q.LastLogIndex < t.followers.g.resumedAt && q.LastLogIndex <= t.log.compacted() {
