@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -52,6 +53,34 @@ func (w *world) standby() *database {
 	return nil
 }
 
+// promote reports whether the standby was promoted, and whether that may have come with a warning.
+func (db *database) promote(options map[string]any) (promoted, warned bool) {
+	source, unanswered := db.follows.Load(), false
+	r, err := db.site.insistUnless("CALL dbms.promoteReplicaDatabase($name, $options)",
+		map[string]any{"name": db.name, "options": options}, func(err error) bool {
+			if rejected(err) || source.leftArchive && strings.Contains(err.Error(), "no longer writes this archive") {
+				return true
+			}
+			unanswered = unanswered || outcomeOf(err) == unknown
+			return false
+		})
+	if err == nil {
+		warnings, _ := r.rows[0]["warnings"].([]any)
+		return true, len(warnings) > 0
+	}
+	if db.w.heal(); !unanswered {
+		return false, false
+	}
+	// A repetition is also refused because an attempt with an unknown outcome took effect. Its warnings are then lost.
+	db.site.require("CREATE ROLE "+db.w.unique("barrier")+" IF NOT EXISTS", nil) // such an attempt lands before this
+	// A server that is behind still shows a standby, so all are asked.
+	for _, m := range db.site.servers() {
+		r, err := m.run("system", "SHOW DATABASE "+db.name+" YIELD type", nil)
+		promoted = promoted || err == nil && len(r.rows) > 0 && r.rows[0]["type"] != "replica"
+	}
+	return promoted, true
+}
+
 // A switchover loses nothing. A failover without warnings loses only what was not yet archived.
 var _ = addStep("promote", step{
 	needs: "standby", weight: 8, args: choices{"planned": "yes no", "failback": "yes no"},
@@ -71,18 +100,14 @@ var _ = addStep("promote", step{
 		} else if source.leftArchive { // a standby cannot know that at once
 			complete = time.Now().Add(-silenceBound)
 		}
-		r, err := standby.site.insistUnless("CALL dbms.promoteReplicaDatabase($name, $options)",
-			map[string]any{"name": standby.name, "options": options}, func(err error) bool {
-				return rejected(err) || source.leftArchive && strings.Contains(err.Error(), "no longer writes this archive")
-			})
-		if err != nil {
-			w.heal()
+		promoted, warned := standby.promote(options)
+		if !promoted {
 			if a.yes("planned") {
 				source.site.require("ALTER DATABASE "+source.name+" SET ACCESS READ WRITE", nil)
 			}
 			return
 		}
-		if warnings, _ := r.rows[0]["warnings"].([]any); len(warnings) > 0 && !a.yes("planned") {
+		if warned && !a.yes("planned") {
 			complete = time.Time{}
 		}
 		source.beginReplacement(time.Now())
@@ -107,7 +132,7 @@ var _ = addCheck("1 standby", func(w *world) {
 	err := within(silenceBound, func() error {
 		status, err := standby.site.next().run("system", "CALL dbms.archive.standbys()", nil)
 		if err != nil || len(status.rows) != 1 {
-			return fmt.Errorf("its status is %v: %w", status.rows, err)
+			return errors.Join(fmt.Errorf("its status is %v", status.rows), err)
 		}
 		lag, _ := status.rows[0]["lagSeconds"].(float64)
 		if problem, _ := status.rows[0]["error"].(string); source.leftArchive && (problem != "" || lag > 60) {

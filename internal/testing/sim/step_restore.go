@@ -103,16 +103,19 @@ func (db *database) endReplacement() {
 // The database is recreated from its most advanced replica.
 var _ = addStep("recreate", step{
 	weight: 2, args: choices{"db": anyDatabase},
-	run: onDatabase(func(w *world, db *database, _ args) {
-		if w.calm() {
-			db.beginReplacement(time.Now())
-		} else {
-			db.beginReplacement(w.calmUntil().Add(-2 * time.Second)) // that replica may be out of reach
-		}
-		_, _ = db.site.system("CALL dbms.recreateDatabase($name)", map[string]any{"name": db.name}) // may be refused
-		db.endReplacement()
-	}),
+	run: onDatabase(func(_ *world, db *database, _ args) { db.recreate() }),
 })
+
+func (db *database) recreate() outcome {
+	if db.w.calm() {
+		db.beginReplacement(time.Now())
+	} else {
+		db.beginReplacement(db.w.calmUntil().Add(-2 * time.Second)) // that replica may be out of reach
+	}
+	_, err := db.site.system("CALL dbms.recreateDatabase($name)", map[string]any{"name": db.name})
+	db.endReplacement()
+	return outcomeOf(err)
+}
 
 // A drop without a warning leaves every acknowledged write in the archive.
 var _ = addStep("drop-and-restore", step{
@@ -175,12 +178,19 @@ var _ = addStep("rebuild", step{
 	run: func(w *world, a args) {
 		w.settle()
 		began := time.Now()
+		var backedUp time.Time // without a new backup, that of an earlier step may be used
 		if a["backups"] != "no" {
-			_, _ = w.command(backup.Command(), "--all", "--from", w.main.next().httpAddress(), "--to-path", clusterFolder)
+			_, err := w.command(backup.Command(), "--all", "--from", w.main.next().httpAddress(), "--to-path", clusterFolder)
+			if err == nil {
+				backedUp = began
+			}
 		}
+		var recreated *database
 		if db := w.database(w.main, 0); a["backups"] == "stale" && db != nil { // its backup is then of another history
 			time.Sleep(2 * time.Second)
-			steps["recreate"].run(w, args{"db": "0"})
+			if db.recreate() == acknowledged {
+				recreated = db
+			}
 			began = time.Now()
 		}
 		unflushed := map[*database]bool{}
@@ -202,10 +212,10 @@ var _ = addStep("rebuild", step{
 		}
 		for _, source := range w.live(w.main) {
 			complete := began
-			// Without a new backup it comes from that of an earlier step, or from an archive that is known to be short.
+			// A database without an archive, or with one that is said to be short, has only what its backup has.
 			told := regexp.MustCompile(`(?m)^` + source.name + `: (its backup is used|.*may be missing)`).MatchString(out)
-			if a["backups"] == "no" && (source.archive == "" || unflushed[source] && told) {
-				complete = time.Time{}
+			if source != recreated && (source.archive == "" || unflushed[source] && told) {
+				complete = backedUp
 			}
 			db := w.derive(source, s, source.name, complete)
 			db.retired.Store(true)
