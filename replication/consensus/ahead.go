@@ -151,7 +151,9 @@ func (t guardedTransport) AppendEntriesPipeline(id raft.ServerID, target raft.Se
 	if err != nil {
 		return nil, err
 	}
-	return guardedPipeline{inner.(*pipeline), t, id}, nil
+	p := guardedPipeline{inner.(*pipeline), t, id}
+	t.followers.opened(id, p.pipeline, false)
+	return p, nil
 }
 
 type guardedPipeline struct {
@@ -165,7 +167,7 @@ func (p guardedPipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *ra
 	if err := p.trans.guard(args); err != nil {
 		return nil, err
 	}
-	p.trans.followers.opened(p.to, p.pipeline) // only now is it known to be of this term's sender
+	p.trans.followers.opened(p.to, p.pipeline, true)
 	sent, err := p.pipeline.AppendEntries(args, resp)
 	if err == nil {
 		p.park(args)

@@ -20,14 +20,17 @@ type followers struct {
 	lastAt time.Time            // when it was applied here
 }
 
-// opened notes the way to a member, which is open until closed.
-func (f *followers) opened(id raft.ServerID, p *pipeline) {
+// opened notes the way to a member, which is open until closed. The sender of an earlier term may still open one, so
+// only a pipeline that has proved to be of the current term replaces another.
+func (f *followers) opened(id raft.ServerID, p *pipeline, current bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.ways == nil {
 		f.ways = map[raft.ServerID]*pipeline{}
 	}
-	f.ways[id] = p
+	if current || f.ways[id] == nil {
+		f.ways[id] = p
+	}
 }
 
 func (f *followers) closed(id raft.ServerID, p *pipeline) {

@@ -130,3 +130,37 @@ func TestAMemberOpensWithEntriesBeyondItsTerm(t *testing.T) {
 		t.Errorf("it leads in term %d, and has entries of term %d", g.Term(), term)
 	}
 }
+
+func TestTheTermIsRaisedToThatOfASnapshotOrAnUnappliedEntry(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, "a")
+	_, g := c.leader()
+	term := g.Term()
+	c.stop("a")
+	last, _ := g.log.LastIndex()
+	if err := g.log.StoreLog(&raft.Log{Index: last + 1, Term: term + 2, Type: raft.LogNoop}); err != nil {
+		t.Fatal(err)
+	}
+	for _, step := range []struct{ snapshot, want uint64 }{{0, term + 2}, {term + 5, term + 5}, {0, term + 5}} {
+		if err := g.log.raiseTerm(step.snapshot); err != nil {
+			t.Fatal(err)
+		}
+		if got, err := g.log.GetUint64([]byte("CurrentTerm")); got != step.want {
+			t.Errorf("with a snapshot of term %d, the term is %d (%v), not %d", step.snapshot, got, err, step.want)
+		}
+	}
+}
+
+func TestAnOldSenderDoesNotDisplaceThePipeline(t *testing.T) {
+	t.Parallel()
+	var f followers
+	old, current := &pipeline{}, &pipeline{}
+	current.stored.Store(7)
+	f.opened("b", old, false)
+	f.opened("b", current, true)
+	f.opened("b", old, false)
+	f.closed("b", old)
+	if got := f.stored("b"); got != 7 {
+		t.Errorf("the member is known to have stored %d", got)
+	}
+}
