@@ -229,11 +229,12 @@ func (c *commander) promote(ctx context.Context, args []graph.Value) ([][]graph.
 	if err == nil && c.t.Draft() != nil { // as with WAIT: a rollback could not undo the rest
 		err = c.commitDraft(ctx)
 	}
-	if err != nil {
+	log := c.n.Log.With("database", d.Name, "source_txn", at.Txn, "source_read_only", at.Sealed, "warnings", at.Warnings)
+	if err != nil { // the change may still land, and then no answer has the warnings
+		log.Warn("the promotion of a replica database was not confirmed", "error", err)
 		return nil, err
 	}
-	c.n.Log.Warn("a replica database was promoted", "database", d.Name, "source_txn", at.Txn, "source_read_only", at.Sealed,
-		"warnings", at.Warnings)
+	log.Warn("a replica database was promoted")
 	for _, note := range c.awaitArchive(ctx, d.ID) {
 		at.Warnings = append(at.Warnings, note.Description)
 	}
