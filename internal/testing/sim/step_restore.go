@@ -174,7 +174,7 @@ var _ = addStep("backup", step{
 
 // A new cluster is rebuilt from the archives. If that reports success, it has every database as it is now.
 var _ = addStep("rebuild", step{
-	needs: "archive", weight: 2, args: choices{"backups": "no yes stale"},
+	needs: "archive", weight: 2, args: choices{"backups": "no yes old stale"},
 	run: func(w *world, a args) {
 		w.settle()
 		began := time.Now()
@@ -186,10 +186,10 @@ var _ = addStep("rebuild", step{
 			}
 		}
 		var recreated *database
-		if db := w.database(w.main, 0); a["backups"] == "stale" && db != nil { // its backup is then of another history
+		if a["backups"] == "old" || a["backups"] == "stale" {
 			time.Sleep(2 * time.Second)
-			if db.recreate() == acknowledged {
-				recreated = db
+			if db := w.database(w.main, 0); a["backups"] == "stale" && db != nil && db.recreate() != refused {
+				recreated = db // its backup is of another history
 			}
 			began = time.Now()
 		}
@@ -214,7 +214,8 @@ var _ = addStep("rebuild", step{
 			complete := began
 			// A database without an archive, or with one that is said to be short, has only what its backup has.
 			told := regexp.MustCompile(`(?m)^` + source.name + `: (its backup is used|.*may be missing)`).MatchString(out)
-			if source != recreated && (source.archive == "" || unflushed[source] && told) {
+			short := told && (source.archive == "" || unflushed[source]) || source.archive == "" && a["backups"] == "no"
+			if short && source != recreated {
 				complete = backedUp
 			}
 			db := w.derive(source, s, source.name, complete)
