@@ -13,12 +13,14 @@ const (
 	lockPatience = 20 * time.Millisecond
 	// laneChangesMax bounds how often an update changes lanes. It then waits alone, so that it cannot starve.
 	laneChangesMax = 2
+	// sharedRunMax is how long the first attempt of an update may have run, if others are to wait behind its next one.
+	sharedRunMax = 100 * time.Millisecond
 )
 
 // With these a queue hands an update back to its client's goroutine, which waits in its stead.
 var (
 	errBlocked = errors.New("the update must wait for a lock")
-	errPrivate = errors.New("the update commits inner transactions, and must run by itself")
+	errPrivate = errors.New("the update must run by itself")
 	errForward = errors.New("the leader should run the update")
 )
 
@@ -39,7 +41,10 @@ type lane struct {
 
 // run returns when an update whose first attempt met a conflict has committed or failed.
 func (qs *queues) run(u *update) error {
-	err := qs.shared.run(u)
+	err := errPrivate
+	if u.took <= sharedRunMax {
+		err = qs.shared.run(u)
+	}
 	for changes := 0; err == errBlocked && changes < laneChangesMax; changes++ {
 		err = qs.runInLane(u)
 	}

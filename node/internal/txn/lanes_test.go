@@ -54,6 +54,27 @@ func TestALockDelaysOnlyTheUpdatesThatNeedIt(t *testing.T) {
 	})
 }
 
+// After an election, all updates that were under way run again.
+func TestSlowRerunsDelayNeitherEachOtherNorSmallUpdates(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFixture(t, counters)
+		f.refuseFirst(6, graphstore.ErrBaseTooOld)
+		began := time.Now()
+		var slow sync.WaitGroup
+		for range 5 {
+			slow.Go(func() { f.auto("CALL apoc.util.sleep(1000) CREATE (:Slow)") })
+		}
+		time.Sleep(1100 * time.Millisecond)
+		if f.auto(bump("A")); time.Since(began) > 1200*time.Millisecond {
+			t.Errorf("the small update ended after %v", time.Since(began))
+		}
+		if slow.Wait(); time.Since(began) > 2200*time.Millisecond {
+			t.Errorf("the slow updates ended after %v", time.Since(began))
+		}
+		f.expect("MATCH (a:A), (s:Slow) RETURN a.v, count(s)", "[1, 5]")
+	})
+}
+
 func TestAnUpdateGetsSeveralContendedLocks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(t, counters)

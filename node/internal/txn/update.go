@@ -22,9 +22,10 @@ type update struct {
 
 	cursor   *cypher.Cursor // of the current attempt
 	span     telemetry.Span
-	rows     *rowBuffer // nil until the attempt has run to its end
-	conflict error      // that ended the first attempt
-	shown    *entry     // nil unless the client has fetched rows before the commit
+	rows     *rowBuffer    // nil until the attempt has run to its end
+	took     time.Duration // to run, without its commit
+	conflict error         // that ended the first attempt
+	shown    *entry        // nil unless the client has fetched rows before the commit
 	summary  bolt.Summary
 
 	queue    *queue             // that has it now
@@ -63,7 +64,9 @@ func (u *update) start() (err error) {
 
 // drain runs the attempt to its end and keeps its rows.
 func (u *update) drain() (err error) {
+	began := time.Now()
 	u.rows, err = bufferRows(u.tx.Scope, u.cursor.Fetch)
+	u.took = time.Since(began)
 	endExecution(u.span, u.cursor, err)
 	return err
 }
