@@ -73,6 +73,9 @@ func (b *board) post(r Report, now time.Time) {
 	if r.Error == "" {
 		b.healthy[r.Server] = now
 	}
+	if r.Error == "" && !r.Started { // it has not tried yet, so a known failure still stands
+		r.Error = b.latest.Error
+	}
 	better := r.Error == "" && (r.Started || !b.latest.Started) || b.latest.Error != "" && r.Archived >= b.latest.Archived
 	if better || r.Server == b.latest.Server || now.Sub(b.received) > takeOverAfter {
 		if b.latest.Started && !r.Started { // it has not read the archive yet

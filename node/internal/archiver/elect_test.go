@@ -60,6 +60,24 @@ func TestLagIsTheWaitOfTheOldestCommit(t *testing.T) {
 	}
 }
 
+func TestAFailureStandsUntilAnUploaderSucceeds(t *testing.T) {
+	for _, started := range []bool{false, true} {
+		b, now := newBoard("uri"), time.Now()
+		b.post(Report{URI: "uri", Server: "a", Started: started, Error: "refused"}, now)
+		for range 2 {
+			now = now.Add(2 * takeOverAfter)
+			b.post(Report{URI: "uri", Server: "b"}, now)
+			if s := b.status(now); s.Error != "refused" || b.silence(now)["b"] != 0 {
+				t.Errorf("while the next one tries: %+v", s)
+			}
+		}
+		b.post(Report{URI: "uri", Server: "b", Started: true}, now)
+		if s := b.status(now); s.Error != "" {
+			t.Errorf("after its success: %+v", s)
+		}
+	}
+}
+
 func TestOnlyCommitsMakeABaseDue(t *testing.T) {
 	now := time.Now()
 	old, large := archive.Base{Taken: now.Add(-48 * time.Hour)}, archive.Base{Taken: now, Size: 4 * baseLogMin}
