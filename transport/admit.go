@@ -17,6 +17,9 @@ import (
 // challengeRounds bounds the wait for a process whose packets arrive but whose answer does not.
 const challengeRounds = 3
 
+// resetProbeSize makes a packet larger than a stateless reset, which is never sent for a smaller one (RFC 9000, 10.3.3).
+const resetProbeSize = 64
+
 var errTooMany = errors.New("too many connections of one server")
 
 // Exclusive has the endpoint refuse a second process of a server while the connected one answers. refused hears that
@@ -76,15 +79,17 @@ func (e *Endpoint) admit(ctx context.Context, l *link, addr string) error {
 }
 
 // retire closes a connection that successor has outlived. If the server has moved, its dedicated connections to the old
-// address go too: no stateless reset will come from there.
+// address go too: no stateless reset will come from there. If it has not, each is sent a packet, which a restarted server
+// answers with a reset and a running one ignores: a connection that only receives would otherwise wait for its timeout.
 func (e *Endpoint) retire(old, successor *link) {
 	_ = old.conn.CloseWithError(codeNone, "outlived")
-	if old.remote() == successor.remote() {
-		return
-	}
 	left := func(o *link) bool { return o.dedicated && o.server == old.server && o.remote() == old.remote() }
 	for _, o := range e.pool.where(left) {
-		_ = o.conn.CloseWithError(codeNone, "outlived")
+		if old.remote() == successor.remote() {
+			e.spawn(func() { _ = o.conn.SendDatagram(make([]byte, resetProbeSize)) }) // may wait for room
+		} else {
+			_ = o.conn.CloseWithError(codeNone, "outlived")
+		}
 	}
 }
 

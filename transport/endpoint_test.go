@@ -278,6 +278,52 @@ func TestRestartedPeerIsNoticedByReset(t *testing.T) {
 	}
 }
 
+// A feed only reads, so nothing of its own would draw a reset from the restarted server.
+func TestADedicatedConnectionEndsWhenItsServerRestartsInPlace(t *testing.T) {
+	dir := t.TempDir()
+	identity := func(c *Config) {
+		var err error
+		if c.Identity, err = NewIdentity(dir, secret, "server-b"); err != nil {
+			t.Fatal(err)
+		}
+	}
+	a, _ := listen(t, "server-a", func(c *Config) { c.Limits.KeepAlive, c.Limits.IdleTimeout = time.Minute, time.Hour })
+	a.Exclusive(func(string) {})
+	a.Handle(Query, echo)
+	b, _ := listen(t, "server-b", identity)
+	b.Handle(Query, echo)
+	hold := make(chan struct{})
+	b.Handle(Feed, func(ctx context.Context, _ []byte, c Conn) {
+		defer c.Close()
+		close(hold)
+		<-ctx.Done()
+	})
+	addr := b.Addr()
+	feed, err := a.DialDedicated(within(t), addr, "server-b", Feed, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer feed.Close()
+	<-hold
+	shared, err := a.Dial(within(t), addr, "server-b", Query, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	ask(t, shared, "x")
+	if err := b.socket.Close(); err != nil {
+		t.Fatal(err)
+	}
+	_ = b.Close()
+	again, _ := listen(t, "server-b", identity, func(c *Config) { c.Listen = addr })
+	if _, err := again.Dial(within(t), a.Addr(), "server-a", Query, nil); err != nil {
+		t.Fatal(err)
+	}
+	_ = feed.SetReadDeadline(time.Now().Add(4 * time.Second))
+	if _, err := feed.Read(make([]byte, 1)); !errors.Is(err, ErrPeerDown) {
+		t.Errorf("read gives %v", err)
+	}
+}
+
 // A server that comes back somewhere else, where no reset tells of its old self,
 // ends by its new connection what still waits for the old one.
 func TestAnOutlivedConnectionIsLeft(t *testing.T) {
