@@ -101,6 +101,9 @@ func (e *Endpoint) serve(l *link, addr string) {
 	last := e.pool.remove(l, addr)
 	cause := context.Cause(l.conn.Context())
 	e.noteRefusal(l.conn, cause)
+	if _, reset := errors.AsType[*quic.StatelessResetError](cause); reset && !l.dedicated {
+		e.probeDedicated(l)
+	}
 	if e.ctx.Err() != nil || !last {
 		return
 	}

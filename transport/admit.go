@@ -79,18 +79,28 @@ func (e *Endpoint) admit(ctx context.Context, l *link, addr string) error {
 }
 
 // retire closes a connection that successor has outlived. If the server has moved, its dedicated connections to the old
-// address go too: no stateless reset will come from there. If it has not, each is sent a packet, which a restarted server
-// answers with a reset and a running one ignores: a connection that only receives would otherwise wait for its timeout.
+// address go too: no stateless reset will come from there.
 func (e *Endpoint) retire(old, successor *link) {
 	_ = old.conn.CloseWithError(codeNone, "outlived")
-	left := func(o *link) bool { return o.dedicated && o.server == old.server && o.remote() == old.remote() }
-	for _, o := range e.pool.where(left) {
-		if old.remote() == successor.remote() {
-			e.spawn(func() { _ = o.conn.SendDatagram(make([]byte, resetProbeSize)) }) // may wait for room
-		} else {
-			_ = o.conn.CloseWithError(codeNone, "outlived")
-		}
+	if old.remote() == successor.remote() {
+		e.probeDedicated(old)
+		return
 	}
+	for _, o := range e.dedicatedBeside(old) {
+		_ = o.conn.CloseWithError(codeNone, "outlived")
+	}
+}
+
+// probeDedicated sends a packet on each dedicated connection beside a shared one that has ended. A restarted server
+// answers with a reset, and a running one ignores it. A connection that only receives would otherwise wait for its timeout.
+func (e *Endpoint) probeDedicated(ended *link) {
+	for _, o := range e.dedicatedBeside(ended) {
+		e.spawn(func() { _ = o.conn.SendDatagram(make([]byte, resetProbeSize)) }) // may wait for room
+	}
+}
+
+func (e *Endpoint) dedicatedBeside(l *link) []*link {
+	return e.pool.where(func(o *link) bool { return o.dedicated && o.server == l.server && o.remote() == l.remote() })
 }
 
 // answers reports whether the process at the other end of l answers a request made now.

@@ -280,6 +280,11 @@ func TestRestartedPeerIsNoticedByReset(t *testing.T) {
 
 // A feed only reads, so nothing of its own would draw a reset from the restarted server.
 func TestADedicatedConnectionEndsWhenItsServerRestartsInPlace(t *testing.T) {
+	t.Run("the server connects first", func(t *testing.T) { restartBesideAFeed(t, false) })
+	t.Run("the shared connection is reset first", func(t *testing.T) { restartBesideAFeed(t, true) })
+}
+
+func restartBesideAFeed(t *testing.T, resetFirst bool) {
 	dir := t.TempDir()
 	identity := func(c *Config) {
 		var err error
@@ -315,7 +320,9 @@ func TestADedicatedConnectionEndsWhenItsServerRestartsInPlace(t *testing.T) {
 	}
 	_ = b.Close()
 	again, _ := listen(t, "server-b", identity, func(c *Config) { c.Listen = addr })
-	if _, err := again.Dial(within(t), a.Addr(), "server-a", Query, nil); err != nil {
+	if resetFirst {
+		_, _ = a.Dial(within(t), addr, "server-b", Query, make([]byte, 100)) // the reset may come before it returns
+	} else if _, err := again.Dial(within(t), a.Addr(), "server-a", Query, nil); err != nil {
 		t.Fatal(err)
 	}
 	_ = feed.SetReadDeadline(time.Now().Add(4 * time.Second))
