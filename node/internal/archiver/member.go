@@ -171,6 +171,7 @@ func (m *member) startUploader(ctx context.Context) {
 		changed: make(chan struct{}, 1), shipped: make(chan struct{}, 1),
 		report: Report{Server: m.s.ID, URI: uri},
 	}
+	u.afterFailure = m.board.status(time.Now()).Error != ""
 	if r, ok := m.s.left.Load(m.d.Def.ID); ok && r.(Report).URI == uri {
 		u.lostAfter = r.(Report).confirmed()
 	}

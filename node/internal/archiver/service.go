@@ -113,8 +113,9 @@ func (s *Service) Local() map[string]Status {
 
 // Statuses returns the best that any server knows of each archive, by database id.
 func (s *Service) Statuses(ctx context.Context) map[string]Status {
+	// A success outranks a failure, and that an uploader which has not tried yet.
 	rank := func(server string, st Status) (n int) {
-		for _, good := range []bool{st.Heard, st.Error == "", st.Started, st.Server == server} {
+		for _, good := range []bool{st.Heard, st.Started && st.Error == "", st.Error != "", st.Started, st.Server == server} {
 			if n *= 2; good {
 				n++
 			}

@@ -69,6 +69,8 @@ type uploader struct {
 	// lostAfter is how far an earlier archive at this location went; 0 if there was none. A new beginning uploads the log
 	// from there if it can, so that a standby of the lost one goes on.
 	lostAfter uint64
+	// afterFailure is set if another uploader has failed. Reading the archive then does not prove that it works.
+	afterFailure bool
 
 	// Set before upkeep starts.
 	archive *archive.Archive
@@ -135,7 +137,7 @@ func (u *uploader) run(ctx context.Context) {
 		helpers.Go(func() { (&upkeep{uploader: u}).run(ctx) })
 		helpers.Go(func() { u.watch(ctx) })
 	})
-	for failed := false; ctx.Err() == nil; failed = true {
+	for failed := u.afterFailure; ctx.Err() == nil; failed = true {
 		err := u.resume(ctx, failed)
 		if err == nil {
 			startHelpers()
