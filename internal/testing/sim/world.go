@@ -161,7 +161,12 @@ func (w *world) calmUntil() time.Time {
 	return time.Now()
 }
 
-func (w *world) calm() bool { return w.calmUntil().Equal(time.Now()) }
+// calm reports whether there is no trouble, not even one that has begun at this instant.
+func (w *world) calm() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.active == 0 && !time.Now().Before(w.troubleUntil)
+}
 
 // heal ends all faults.
 func (w *world) heal() {
