@@ -113,24 +113,26 @@ func (s *Service) Local() map[string]Status {
 
 // Statuses returns the best that any server knows of each archive, by database id.
 func (s *Service) Statuses(ctx context.Context) map[string]Status {
-	// A success outranks a failure, and that an uploader which has not tried yet.
-	rank := func(server string, st Status) (n int) {
-		for _, good := range []bool{st.Heard, st.Started && st.Error == "", st.Error != "", st.Started, st.Server == server} {
-			if n *= 2; good {
-				n++
-			}
-		}
-		return n + 1
-	}
 	all, ranks := map[string]Status{}, map[string]int{}
 	for server, statuses := range peer.Gather[map[string]Status](ctx, s.Peers, opStatus) {
 		for id, st := range statuses {
-			if r := rank(server, st); r > ranks[id] {
+			if r := rankStatus(server, st); r > ranks[id] {
 				all[id], ranks[id] = st, r
 			}
 		}
 	}
 	return all
+}
+
+// rankStatus is how much a server's status of an archive counts, from 1. A success outranks a failure, and that an
+// uploader which has not tried yet.
+func rankStatus(server string, st Status) (n int) {
+	for _, good := range []bool{st.Heard, st.Started && st.Error == "", st.Error != "", st.Started, st.Server == server} {
+		if n *= 2; good {
+			n++
+		}
+	}
+	return n + 1
 }
 
 // Check returns why a database could not be archived at a URI, as far as this server can tell.
