@@ -3,6 +3,7 @@ package node_test
 import (
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -11,7 +12,8 @@ import (
 )
 
 // startBucket serves s3:// on the machine of a simulated test. Each write takes writeTime, even if it is refused.
-func startBucket(t *testing.T, writeTime time.Duration) *simhost.Bucket {
+// It also refuses the writes that refuses picks, unless that is nil.
+func startBucket(t *testing.T, writeTime time.Duration, refuses func(path string) bool) *simhost.Bucket {
 	bucket, err := simhost.NewNetwork(0, 0).NewBucket() // no server reaches that network, so it gets a second port
 	if err != nil {
 		t.Fatal(err)
@@ -26,6 +28,10 @@ func startBucket(t *testing.T, writeTime time.Duration) *simhost.Bucket {
 	server.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method != http.MethodGet && r.Method != http.MethodHead {
 			time.Sleep(writeTime) // simulated
+			if refuses != nil && refuses(r.URL.Path) {
+				w.WriteHeader(http.StatusServiceUnavailable)
+				return
+			}
 		}
 		bucket.ServeHTTP(w, r)
 	})
@@ -39,30 +45,59 @@ func startBucket(t *testing.T, writeTime time.Duration) *simhost.Bucket {
 	return bucket
 }
 
+const archiveFailing = "CALL dbms.archive.status() YIELD error RETURN error IS NOT NULL"
+
+func archiveKeepsFailing(s site, event string) {
+	s.t.Helper()
+	for began := time.Now(); time.Since(began) < 15*time.Second; time.Sleep(100 * time.Millisecond) { // simulated
+		if s.do("system", archiveFailing) != "[true]" {
+			s.t.Errorf("%v after %s, the status shows no error", time.Since(began), event)
+			return
+		}
+	}
+}
+
+// A bucket with a quota may take the small probe and refuse the log.
+func TestArchiveFailsWhileOnlyItsProbeIsWritten(t *testing.T) {
+	if simulated(t, TestArchiveFailsWhileOnlyItsProbeIsWritten) {
+		return
+	}
+	var full atomic.Bool
+	startBucket(t, 0, func(path string) bool { return full.Load() && !strings.HasSuffix(path, "probe") })
+	s := startSite(t, nil, "eu")
+	s.do("system", "ALTER DATABASE neo4j SET OPTION archiveURI 's3://bucket/neo4j'")
+	s.flush("neo4j")
+	full.Store(true)
+	s.do("neo4j", "CREATE (:N)")
+	s.awaits("system", archiveFailing, "[true]")
+	archiveKeepsFailing(s, "the failure")
+	full.Store(false)
+	s.awaits("system", archiveFailing, "[false]")
+}
+
 // The replica that takes over can read the archive, which says nothing about writing it.
 func TestArchiveFailsUntilTheBucketTakesAWrite(t *testing.T) {
 	if simulated(t, TestArchiveFailsUntilTheBucketTakesAWrite) {
 		return
 	}
-	bucket := startBucket(t, time.Second)
+	bucket := startBucket(t, time.Second, nil)
 	s := startSite(t, nil, "eu", "eu")
-	const status = "CALL dbms.archive.status() YIELD uploader, error RETURN "
-	const failing, uploading = status + "error IS NOT NULL", status + "uploader, error IS NULL"
+	const uploading = "CALL dbms.archive.status() YIELD uploader, error RETURN uploader, error IS NULL"
 	s.do("system", "ALTER DATABASE neo4j SET OPTION archiveURI 's3://bucket/neo4j'")
 	s.flush("neo4j")
 	s.awaits("system", uploading, "[eu-1 true]")
 
 	bucket.SetOutage("", simhost.ReadOnly)
 	s.do("neo4j", "CREATE (:N)")
-	s.awaits("system", failing, "[true]")
-	// The primary begins to try 2 s after the secondary's failure.
-	for began := time.Now(); time.Since(began) < 10*time.Second; time.Sleep(100 * time.Millisecond) { // simulated
-		if s.do("system", failing) != "[true]" {
-			t.Fatalf("%v after the failure, uploader and success are %s", time.Since(began), s.do("system", uploading))
-		}
-	}
+	s.awaits("system", archiveFailing, "[true]")
+	archiveKeepsFailing(s, "the failure") // the primary begins to try 2 s after the secondary
 	s.members[1].stop()
 	s.awaits("system", uploading, "[eu-0 false]")
+	s.start(s.members[1])
+	archiveKeepsFailing(s, "a restart of the preferred uploader")
+	s.do("system", "ALTER DATABASE neo4j SET OPTION archiveRetention duration({days: 3})")
+	archiveKeepsFailing(s, "a change of options")
+	s.members[1].stop()
 
 	bucket.SetOutage("", simhost.Available)
 	s.awaits("system", uploading, "[eu-0 true]")

@@ -25,6 +25,8 @@ type Report struct {
 	From       time.Time      `json:"from"`
 	Gaps       []archive.Span `json:"gaps,omitempty"` // the newest gapsReported breaks
 
+	// Untried is set until the uploader has uploaded what was due when it began or resumed.
+	Untried bool   `json:"untried,omitzero"`
 	Error   string `json:"error,omitempty"`   // why it does not upload
 	Warning string `json:"warning,omitempty"` // why it does not delete
 }
@@ -33,6 +35,9 @@ const gapsReported = 20
 
 // confirmed returns the index after which the log is still needed.
 func (r Report) confirmed() uint64 { return r.Archived - min(r.Unconfirmed, r.Archived) }
+
+// untried reports whether the absence of an error says nothing yet: reading an archive does not prove that it takes writes.
+func (r Report) untried() bool { return r.Error == "" && (!r.Started || r.Untried) }
 
 // Status is what one member knows of its archive.
 type Status struct {
@@ -73,7 +78,7 @@ func (b *board) post(r Report, now time.Time) {
 	if r.Error == "" {
 		b.healthy[r.Server] = now
 	}
-	if r.Error == "" && !r.Started { // it has not tried yet, so a known failure still stands
+	if r.untried() { // a known failure still stands
 		r.Error = b.latest.Error
 	}
 	better := r.Error == "" && (r.Started || !b.latest.Started) || b.latest.Error != "" && r.Archived >= b.latest.Archived

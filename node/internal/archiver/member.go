@@ -30,12 +30,15 @@ func (s *Service) Attend(ctx context.Context, d *replica.Replica) {
 			return
 		}
 		config, owner := configOf(def), OwnerOf(state.ClusterAs(s.CloneName), def)
+		var failure string
 		if m != nil && (m.owner != owner || !continues(m.config, config)) {
-			m.leave()
+			if m.leave(); m.config.URI == config.URI { // other options do not repair the location
+				failure = m.board.status(time.Now()).Error
+			}
 			m = nil
 		}
 		if m == nil && config.URI != "" {
-			m = s.join(d, config, owner)
+			m = s.join(d, config, owner, failure)
 		}
 		var tick <-chan time.Time
 		var reported <-chan struct{}
@@ -107,8 +110,9 @@ type member struct {
 	senders  sync.WaitGroup
 }
 
-func (s *Service) join(d *replica.Replica, config catalog.Archive, owner archive.Owner) *member {
+func (s *Service) join(d *replica.Replica, config catalog.Archive, owner archive.Owner, failure string) *member {
 	m := &member{s: s, d: d, config: config, owner: owner, board: newBoard(config.URI), joined: time.Now()}
+	m.board.latest.Error = failure
 	s.boards.Store(d.Def.ID, m.board)
 	return m
 }

@@ -12,7 +12,7 @@ import (
 
 func TestGoldenMessagesOfLevel4(t *testing.T) {
 	golden.CheckJSON(t, "level4.golden", map[string]any{
-		opReport:         &Report{Archived: 9, Unconfirmed: 2},
+		opReport:         &Report{Archived: 9, Unconfirmed: 2, Untried: true},
 		"restore-result": &archive.Result{Txn: 7, AtEnd: true, Doubt: "quiet", Recipients: []string{"age1"}},
 		"holding":        &replica.Holding{Files: true, Changed: 7, Diverged: true},
 	})

@@ -127,7 +127,7 @@ func (s *Service) Statuses(ctx context.Context) map[string]Status {
 // rankStatus is how much a server's status of an archive counts, from 1. A success outranks a failure, and that an
 // uploader which has not tried yet.
 func rankStatus(server string, st Status) (n int) {
-	for _, good := range []bool{st.Heard, st.Started && st.Error == "", st.Error != "", st.Started, st.Server == server} {
+	for _, good := range []bool{st.Heard, st.Error == "" && !st.untried(), st.Error != "", st.Started, st.Server == server} {
 		if n *= 2; good {
 			n++
 		}

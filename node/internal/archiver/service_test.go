@@ -13,6 +13,7 @@ func TestWhichStatusIsShown(t *testing.T) {
 		{"its own failure", heard(Report{Server: "a", Started: true, Error: "refused"})},
 		{"another one's failure", heard(Report{Server: "b", Started: true, Error: "refused"})},
 		{"a failure at the first attempt", heard(Report{Server: "b", Error: "refused"})},
+		{"an uploader that has only read", heard(Report{Server: "a", Started: true, Untried: true})},
 		{"an uploader that has not tried yet", heard(Report{Server: "a"})},
 		{"the success of one that has fallen silent", Status{Report: Report{Server: "a", Started: true}}},
 		{"no report", Status{}},

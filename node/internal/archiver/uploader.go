@@ -138,6 +138,7 @@ func (u *uploader) run(ctx context.Context) {
 		helpers.Go(func() { u.watch(ctx) })
 	})
 	for failed := u.afterFailure; ctx.Err() == nil; failed = true {
+		u.update(func() { u.report.Untried = true })
 		err := u.resume(ctx, failed)
 		if err == nil {
 			startHelpers()
@@ -289,6 +290,9 @@ func (u *uploader) ship(ctx context.Context) error {
 		full, err := u.shipSegment(work)
 		if err == nil && confirming && (!full || !hurried) {
 			err = u.confirm(work)
+		}
+		if r, _ := u.snapshot(); err == nil && r.Untried {
+			u.update(func() { u.report.Untried = false })
 		}
 		switch {
 		case stopping && (!full || err != nil):
